@@ -117,6 +117,7 @@ public final class Router {
         context.authorizerRegistry().close();
         directory.close();
         connections.closeAll(STOP_GOODBYE_TIMEOUT);
+        peerNodes.close();
         realms.close();
         settings.close();
         localLoopWatch.close();

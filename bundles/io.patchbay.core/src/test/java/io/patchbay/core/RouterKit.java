@@ -628,6 +628,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
             assertThat(realm.dealer().registry().size()).as("cached registrations").isZero();
         }
         assertThat(counters.timeoutsPending.sum()).as("call timeouts").isZero();
+        peerNodes.close();
         loops.forEach(this::checkTimers);
         realms.close();
         assertThat(memory.root().used()).as("charged memory").isZero();

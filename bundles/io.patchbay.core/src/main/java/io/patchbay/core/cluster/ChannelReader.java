@@ -96,7 +96,17 @@ final class ChannelReader {
                 skipRest(body);
             }
             case FrameType.ROUTE_ACK -> {
-                channel.advertiser.acknowledgements.onAcknowledged(body.getLong());
+                long change = body.getLong();
+                channel.advertiser.acknowledgements.onAcknowledged(change);
+                channel.recovery.onAcknowledged(change);
+                skipRest(body);
+            }
+            case FrameType.ROUTES_SAVED -> {
+                channel.recovery.onPeerHasRoutes();
+                skipRest(body);
+            }
+            case FrameType.ROUTES_RESUMED -> {
+                channel.recovery.onPeerAnswered(body.getLong() == 1);
                 skipRest(body);
             }
             case FrameType.ROUTE_UPDATE,
@@ -133,6 +143,9 @@ final class ChannelReader {
         switch (frameType) {
             case FrameType.ROUTE_UPDATE -> {
                 PeerRealm remoteRealm = channel.peerNode.remoteRealm(realm);
+                // A summary takes less than twice the size of the encoded routes.
+                channel.protocol.peerNodes.outages.makeRoom(
+                        channel.protocol.host.memory().remoteRoutes(), 2L * body.remaining());
                 RouteEntryCodec.read(
                         body, route -> applyRouteUpdate(remoteRealm, route), this::onFieldSkipped);
             }

@@ -60,7 +60,7 @@ final class ChannelWriter {
     }
 
     /**
-     * Sets the negotiated serializers. Must be called before sending any frame other than INIT.
+     * Sets the negotiated serializers. Must be called before sending any WAMP message.
      *
      * @param serializers the peer's serializer names
      * @param fallback a format that both nodes support

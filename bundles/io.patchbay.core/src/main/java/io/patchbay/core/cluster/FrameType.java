@@ -6,7 +6,7 @@ package io.patchbay.core.cluster;
  * frame of fixed length.
  */
 final class FrameType {
-    /** The first frame: the serializer names. */
+    /** Opens the channel: the serializer names. */
     static final int INIT = 0;
 
     /** Defines the name for the next symbol ID. */
@@ -102,6 +102,18 @@ final class FrameType {
      * and the number of its CALL messages that have arrived, and no realm.
      */
     static final int CALLER_IDLE = 21;
+
+    /**
+     * States that the sender still has the receiver's routes from their previous channel. Optional;
+     * precedes {@link #INIT} and has no realm.
+     */
+    static final int ROUTES_SAVED = 22;
+
+    /**
+     * Answers {@link #ROUTES_SAVED} before any route. Carries 1 if only the changes follow, 0 if
+     * snapshots do, and no realm.
+     */
+    static final int ROUTES_RESUMED = 23;
 
     private FrameType() {}
 }

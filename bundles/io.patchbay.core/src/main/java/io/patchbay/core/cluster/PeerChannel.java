@@ -43,6 +43,7 @@ final class PeerChannel implements ResumableChannelHandler {
 
     // Used only on the control channel, which has index 0.
     final RouteAdvertiser advertiser = new RouteAdvertiser(this);
+    final RouteRecovery recovery = new RouteRecovery(this);
     final RouteAntiEntropy antiEntropy = new RouteAntiEntropy(this);
     final RetainedEventExchange retainedEvents = new RetainedEventExchange(this);
     final EventGaps gaps = new EventGaps(this);
@@ -197,6 +198,7 @@ final class PeerChannel implements ResumableChannelHandler {
     }
 
     void onSyncComplete(long completedRequests) {
+        recovery.discardSavedRoutes(); // in case the peer has skipped ROUTES_SAVED
         advertiser.onSyncComplete(completedRequests);
         if (advertiser.isSynced()) {
             peerNode.onRoutesCurrent(loopState);
@@ -277,6 +279,7 @@ final class PeerChannel implements ResumableChannelHandler {
         advertiser.acknowledgements.onUnresponsive();
         retainedEvents.onUnresponsive();
         if (index == 0) {
+            recovery.onChannelClosed();
             gaps.onChannelClosed();
         }
         reader.close();

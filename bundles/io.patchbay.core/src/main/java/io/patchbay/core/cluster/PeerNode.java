@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.PeerRoutes;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.RouterSession;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * A connected node and its routing channels. While they are suspended, the node keeps its routes,
@@ -99,6 +101,13 @@ final class PeerNode {
         return remoteRealm == null
                 ? remoteRealms.computeIfAbsent(realm, localRealm -> new PeerRealm(this, localRealm))
                 : remoteRealm;
+    }
+
+    /** Returns the routes that later changes can bring up to date. Runs on the control loop. */
+    Map<Realm, PeerRoutes> routesToSave() {
+        return remoteRealms.values().stream()
+                .filter(PeerRealm::hasCurrentRoutes)
+                .collect(Collectors.toMap(PeerRealm::realm, PeerRealm::routes));
     }
 
     /** Discards the remote view of a realm that was removed locally. */
@@ -198,6 +207,7 @@ final class PeerNode {
         }
         if (channel.index == 0) {
             peerNodes.add(this, channel.advertiser);
+            channel.recovery.startAdvertising();
         }
         wasReady = ++openChannels == channels.length();
         return wasReady;

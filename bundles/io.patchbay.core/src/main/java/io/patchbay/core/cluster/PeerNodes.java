@@ -21,7 +21,13 @@ import java.util.stream.IntStream;
 
 /** The connected peer nodes. Fans out local route changes to all of them. Thread-safe. */
 public final class PeerNodes implements ClusterPeerView {
+    final PeerOutages outages = new PeerOutages(this::closeLog);
+
     private final Supplier<RealmRegistry> realms;
+
+    /** Those of the connected peers and of the {@link #outages}. */
+    private volatile RouteChangeLog[] logs = {};
+
     private volatile RouteAdvertiser[] advertisers = {};
     private final List<PeerNode> peers = new ArrayList<>();
     private volatile String localNodeName = "";
@@ -42,12 +48,23 @@ public final class PeerNodes implements ClusterPeerView {
         localNodeName = name;
     }
 
-    /** Adds a peer and starts sending it a snapshot of every realm. */
     synchronized void add(PeerNode peer, RouteAdvertiser advertiser) {
         peers.add(peer);
         advertisers = CopyOnWriteArrays.with(advertisers, advertiser);
-        realms.get().all().forEach(advertiser::scheduleSnapshot);
-        advertiser.start();
+    }
+
+    synchronized void addLog(RouteChangeLog log) {
+        logs = CopyOnWriteArrays.with(logs, log);
+    }
+
+    synchronized void closeLog(RouteChangeLog log) {
+        logs = CopyOnWriteArrays.without(logs, log);
+        log.close();
+    }
+
+    /** Discards what is kept for disconnected peers, because the router is stopping. */
+    public void close() {
+        outages.close();
     }
 
     /** Returns the number of peers. */
@@ -101,8 +118,8 @@ public final class PeerNodes implements ClusterPeerView {
         RouteDigest digest = realm.routeDigest();
         synchronized (digest) {
             digest.add(entry.localRoute(), delta);
-            for (RouteAdvertiser advertiser : advertisers) {
-                advertiser.add(realm, entry, delta);
+            for (RouteChangeLog log : logs) {
+                log.add(new RouteChangeLog.Change(realm, entry), delta);
             }
         }
     }

@@ -121,10 +121,28 @@ final class PeerRealm implements RemoteDealer {
             routes.startRefill();
             return;
         }
-        replacement = newRoutes();
+        setReplacement(newRoutes());
+    }
+
+    private void setReplacement(PeerRoutes next) {
+        replacement = next;
         if (closed) {
             discardReplacement();
         }
+    }
+
+    /** Returns whether the peer has sent routes, and no snapshot has to repair them. */
+    boolean hasCurrentRoutes() {
+        return isAdvertising && replacement == null && routes.isComplete();
+    }
+
+    /**
+     * Takes over the routes from before an outage. They are used once the changes have arrived.
+     * Runs on the control channel's event loop.
+     */
+    void restore(PeerRoutes saved) {
+        setReplacement(saved.transfer());
+        startAdvertising();
     }
 
     /**

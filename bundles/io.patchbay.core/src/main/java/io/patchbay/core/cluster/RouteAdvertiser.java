@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.broker.Subscription;
+import io.patchbay.core.cluster.RouteChangeLog.Change;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteDigest;
@@ -48,8 +49,6 @@ final class RouteAdvertiser {
     /** The change that must be sent before SYNC_COMPLETE. Confined to the event loop. */
     private long barrierChange;
 
-    private record Change(Realm realm, RegistryEntry entry) {}
-
     RouteAdvertiser(PeerChannel channel) {
         this.channel = channel;
         this.acknowledgements = new RouteAcknowledgements(channel);
@@ -57,18 +56,22 @@ final class RouteAdvertiser {
 
     /**
      * Queues a route update. Thread-safe, but must be called in the order of each entry's changes.
+     *
+     * @return the sequence number of the change
      */
-    void add(Realm realm, RegistryEntry entry, int delta) {
-        boolean isNewSubscription = delta > 0 && entry instanceof Subscription;
+    long add(Change change, int delta) {
+        boolean isNewSubscription = delta > 0 && change.entry() instanceof Subscription;
         boolean isFirst;
+        long number;
         synchronized (changes) {
             isFirst = changes.isEmpty();
-            changes.putIfAbsent(
-                    new Change(realm, entry), acknowledgements.addChange(isNewSubscription));
+            number = acknowledgements.addChange(isNewSubscription);
+            changes.putIfAbsent(change, number);
         }
         if (isFirst) {
             channel.loop().execute(() -> channel.flow.whenDrained(this::sendChanges));
         }
+        return number;
     }
 
     private void sendChanges() {
@@ -85,9 +88,9 @@ final class RouteAdvertiser {
         var routes = new ArrayList<RouteEntry>();
         for (int i = 0; i < batch.size(); i++) {
             Change change = batch.get(i);
-            routes.add(change.entry.localRoute());
-            if (i + 1 == batch.size() || batch.get(i + 1).realm != change.realm) {
-                channel.writer.sendRoutes(change.realm, routes);
+            routes.add(change.entry().localRoute());
+            if (i + 1 == batch.size() || batch.get(i + 1).realm() != change.realm()) {
+                channel.writer.sendRoutes(change.realm(), routes);
                 routes.clear();
             }
         }
@@ -110,6 +113,11 @@ final class RouteAdvertiser {
         channel.loop().execute(() -> sendSnapshot(realm));
     }
 
+    /** Announces the retained events of a realm whose routes the peer has. Thread-safe. */
+    void scheduleRetainedDigest(Realm realm) {
+        channel.loop().execute(() -> channel.retainedEvents.announce(realm));
+    }
+
     private void sendSnapshot(Realm realm) {
         activeSnapshots += 2;
         sendEntries(realm, realm.dealer().registry().entries());
@@ -130,14 +138,14 @@ final class RouteAdvertiser {
                 });
     }
 
-    /** Signals that all initial snapshots have been scheduled. Thread-safe. */
+    /** Signals that all initial snapshots or changes have been scheduled. Thread-safe. */
     void start() {
         channel.loop().execute(this::onStarted);
     }
 
     private void onStarted() {
         started = true;
-        sendSyncCompleteIfDone();
+        completeAfterChanges();
     }
 
     private void sendSyncCompleteIfDone() {
@@ -183,6 +191,10 @@ final class RouteAdvertiser {
     /** Handles SYNC_BARRIER. Runs on the event loop. */
     void onSyncBarrier() {
         syncRequestsReceived++;
+        completeAfterChanges();
+    }
+
+    private void completeAfterChanges() {
         synchronized (changes) {
             barrierChange = acknowledgements.lastChange();
         }

@@ -61,6 +61,9 @@ public final class RoutingProtocol implements ClusterProtocol {
     public ConnectionHandler open(ClusterChannel connection, Node node, int index) {
         LoopState loopState = host.acquireLoop(connection.loop());
         PeerChannel channel = add(connection, node, index, loopState);
+        if (index == 0) {
+            channel.recovery.onChannelOpened();
+        }
         channel.writer.sendInit(
                 host.serializers().stream().map(Format::name).collect(Collectors.joining(" ")));
         return channel;

@@ -10,11 +10,26 @@ import io.patchbay.support.memory.MemoryBudget;
 public final class PeerRoutes {
     private final RouteSummary subscriptions;
     private final RouteSummary registrations;
-    private final RouteDigest digest = new RouteDigest();
+    private final RouteDigest digest;
 
     public PeerRoutes(MemoryBudget budget, String node) {
         this.subscriptions = new RouteSummary(false, budget, "the subscriptions of node " + node);
         this.registrations = new RouteSummary(true, budget, "the registrations of node " + node);
+        this.digest = new RouteDigest();
+    }
+
+    private PeerRoutes(PeerRoutes previous) {
+        this.subscriptions = new RouteSummary(previous.subscriptions);
+        this.registrations = new RouteSummary(previous.registrations);
+        this.digest = previous.digest;
+    }
+
+    /**
+     * Returns the same complete routes for a new owner. They are charged anew, and {@link
+     * #releaseMemory} of this instance no longer affects them.
+     */
+    public PeerRoutes transfer() {
+        return new PeerRoutes(this);
     }
 
     public RouteSummary subscriptions() {

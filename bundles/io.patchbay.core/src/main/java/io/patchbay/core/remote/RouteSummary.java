@@ -36,9 +36,11 @@ public final class RouteSummary {
 
     private final boolean holdsRegistrations;
     private final FingerprintIndex index;
-    private final Map<Long, List<String>> shardKeys = new ConcurrentHashMap<>();
+    private final Map<Long, List<String>> shardKeys;
     private final MemoryBudget budget;
+    private final String owner;
     private final MemoryAccount memory;
+    private long bytes;
     private volatile boolean lacksExact;
     private volatile boolean lacksPatterns;
 
@@ -49,8 +51,23 @@ public final class RouteSummary {
     RouteSummary(boolean holdsRegistrations, MemoryBudget budget, String owner) {
         this.holdsRegistrations = holdsRegistrations;
         this.index = new FingerprintIndex(holdsRegistrations ? 2 : 0);
+        this.shardKeys = new ConcurrentHashMap<>();
         this.budget = budget;
+        this.owner = owner;
         this.memory = budget.openUnsheddable(owner);
+    }
+
+    /** Shares the routes of a complete summary and takes over its charge. */
+    RouteSummary(RouteSummary previous) {
+        this.holdsRegistrations = previous.holdsRegistrations;
+        this.index = previous.index;
+        this.shardKeys = previous.shardKeys;
+        this.budget = previous.budget;
+        this.owner = previous.owner;
+        this.memory = budget.openUnsheddable(owner);
+        this.bytes = previous.bytes();
+        previous.releaseMemory();
+        memory.adjust(bytes);
     }
 
     public int size() {
@@ -143,11 +160,13 @@ public final class RouteSummary {
                         + sizeOf(route.shardKeys())
                         - sizeOf(shardKeys(pattern));
         if (growth <= 0 || isRequired) {
-            memory.adjust(growth);
-        } else if (!tryReserve(pattern, growth)) {
+            adjust(growth);
+        } else if (tryReserve(pattern, growth)) {
+            bytes += growth;
+        } else {
             onRejected(pattern);
             // Events for a stale key would reach nobody, whereas a missing one causes duplicates.
-            memory.adjust(-sizeOf(shardKeys(pattern)));
+            adjust(-sizeOf(shardKeys(pattern)));
             shardKeys.remove(pattern.fingerprint());
             return false;
         }
@@ -158,6 +177,11 @@ public final class RouteSummary {
         }
         index.put(pattern, values(route));
         return true;
+    }
+
+    private void adjust(long delta) {
+        bytes += delta;
+        memory.adjust(delta);
     }
 
     private void onRejected(UriPattern pattern) {
@@ -179,7 +203,7 @@ public final class RouteSummary {
         long room =
                 holdsRegistrations
                         ? memory.threshold(Use.STATE) - memory.bytes()
-                        : roomForSubscriptions(budget);
+                        : spareRoom(budget);
         long missing = Math.min(limit, rejectedExact + rejectedPatterns);
         return !isComplete() && Math.max(1, missing) * ROUTE_BYTES <= room;
     }
@@ -194,24 +218,24 @@ public final class RouteSummary {
         lacksPatterns = rejectedPatterns > 0;
     }
 
-    private boolean tryReserve(UriPattern pattern, long bytes) {
+    private boolean tryReserve(UriPattern pattern, long growth) {
         // An unknown pattern affects the most calls, so it may take what the threshold leaves.
         boolean hasPriority = holdsRegistrations && pattern.match() != MatchPolicy.EXACT;
-        if (hasPriority && bytes <= budget.available(Use.STATE)) {
-            return memory.reserve(bytes);
+        if (hasPriority && growth <= budget.available(Use.STATE)) {
+            return memory.reserve(growth);
         }
-        if (holdsRegistrations || bytes <= roomForSubscriptions(budget)) {
-            return memory.tryReserve(bytes, Use.STATE);
+        if (holdsRegistrations || growth <= spareRoom(budget)) {
+            return memory.tryReserve(growth, Use.STATE);
         }
         memory.report(PressureAction.REFUSE);
         return false;
     }
 
     /**
-     * The last quarter of the budget is for registrations, because an unknown subscription only
-     * costs traffic.
+     * Returns the room for subscriptions and for other state whose lack only costs traffic. The
+     * last quarter of the budget is for registrations.
      */
-    static long roomForSubscriptions(MemoryBudget budget) {
+    public static long spareRoom(MemoryBudget budget) {
         return budget.available(Use.STATE) - budget.limit() / 4;
     }
 
@@ -225,7 +249,7 @@ public final class RouteSummary {
 
     private void remove(UriPattern pattern) {
         if (index.remove(pattern)) {
-            memory.adjust(-index.bytesToAdd(pattern) - sizeOf(shardKeys(pattern)));
+            adjust(-index.bytesToAdd(pattern) - sizeOf(shardKeys(pattern)));
             shardKeys.remove(pattern.fingerprint());
         }
     }
@@ -234,8 +258,9 @@ public final class RouteSummary {
         return keys.isEmpty() ? 0 : SHARDED_ROUTE_BYTES + DecodeBudget.sizeOf(keys);
     }
 
-    long bytes() {
-        return memory.bytes();
+    /** Returns the size in bytes, also after {@link #releaseMemory}. */
+    public synchronized long bytes() {
+        return bytes;
     }
 
     /** Stops charging the summary. Idempotent. */

@@ -163,6 +163,8 @@ class RoutingCompatibilityTest {
         writer.sendRetainedFetch(realm, List.of(Uri.of(TOPIC)));
         var rejection = Message.Error.of(Message.CALL, 1, WampError.NO_SUCH_PROCEDURE, "gone");
         writer.send(FrameType.CALL_REJECTED, realm, 1, rejection);
+        writer.sendNumbers(FrameType.ROUTES_SAVED);
+        writer.sendNumbers(FrameType.ROUTES_RESUMED, 0);
     }
 
     /** Queries run on other threads. */
