@@ -65,8 +65,7 @@ final class EventGaps {
         for (Realm realm : channel.protocol.realms.all()) {
             Long missed = realm.broker().missedEvents().take(peer.node().name());
             // A node that has started during a partition has no record of the peer.
-            boolean publishedAlone =
-                    isFirstReport && realm.policy().counters().publications.sum() > 0;
+            boolean publishedAlone = isFirstReport && hasPublished(realm);
             if (missed != null || publishedAlone) {
                 long count = missed == null ? 0 : missed;
                 total += count;
@@ -82,7 +81,16 @@ final class EventGaps {
                     total,
                     TOPIC);
         }
+        if (isFirstReport && channel.protocol.peerNodes.takeUnreportedLoss(peer.node())) {
+            reportLocally();
+        }
         isFirstReport = false;
+    }
+
+    /** Each route has caused meta events, on which relays depend. */
+    private static boolean hasPublished(Realm realm) {
+        return realm.policy().counters().publications.sum() > 0
+                || realm.routeDigest().snapshot().count() > 0;
     }
 
     /** Tells the local subscribers that they may have missed an unknown number of peer events. */

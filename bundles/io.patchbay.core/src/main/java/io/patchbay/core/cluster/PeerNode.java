@@ -92,6 +92,11 @@ final class PeerNode {
         return suspendedChannels > 0 && !closed;
     }
 
+    /** Returns whether the node was unreachable when its channels closed. */
+    boolean wasCutOff() {
+        return suspendedChannels > 0 && closed;
+    }
+
     boolean isClosed() {
         return closed;
     }

@@ -13,14 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The connected peer nodes. Fans out local route changes to all of them. Thread-safe. */
 public final class PeerNodes implements ClusterPeerView {
+    /** Bounds the memory for nodes that never return. */
+    private static final int MAX_CUT_OFF_NODES = 1_000;
+
     final PeerOutages outages = new PeerOutages(this::closeLog);
 
     private final Supplier<RealmRegistry> realms;
@@ -30,6 +35,7 @@ public final class PeerNodes implements ClusterPeerView {
 
     private volatile RouteAdvertiser[] advertisers = {};
     private final List<PeerNode> peers = new ArrayList<>();
+    private final SequencedMap<String, Node> cutOffNodes = new LinkedHashMap<>();
     private volatile String localNodeName = "";
 
     /**
@@ -86,6 +92,9 @@ public final class PeerNodes implements ClusterPeerView {
 
     void remove(PeerNode peer) {
         drop(peer);
+        if (peer.wasCutOff()) {
+            rememberCutOff(peer.node());
+        }
         if (peer.wasReady()) {
             realms.get()
                     .all()
@@ -94,6 +103,22 @@ public final class PeerNodes implements ClusterPeerView {
         realms.get()
                 .all()
                 .forEach(realm -> realm.meta().onNodeLost(peer.node(), peer.suspendedFor()));
+    }
+
+    private synchronized void rememberCutOff(Node node) {
+        cutOffNodes.putIfAbsent(node.name(), node);
+        if (cutOffNodes.size() > MAX_CUT_OFF_NODES) {
+            cutOffNodes.pollFirstEntry();
+        }
+    }
+
+    /**
+     * Returns whether a node that has connected replaces a process that was cut off. That one may
+     * have published until it ended, which it can no longer report.
+     */
+    synchronized boolean takeUnreportedLoss(Node node) {
+        Node previous = cutOffNodes.remove(node.name());
+        return previous != null && !previous.equals(node);
     }
 
     @Override

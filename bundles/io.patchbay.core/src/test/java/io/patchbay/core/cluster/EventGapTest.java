@@ -109,6 +109,38 @@ class EventGapTest {
     }
 
     @Test
+    void reportsGapOnFirstContactIfMetaEventsWerePublished() {
+        List<ManualLoop> loops = ManualLoop.group(2);
+        try (var first = new RouterKit(loops.subList(0, 1), "n1");
+                var second = new RouterKit(loops.subList(1, 2), "n2")) {
+            TestClient client = watch(second);
+            first.join().register("com.example.unheard");
+
+            first.link(second);
+
+            assertGaps(client, 0L);
+            first.unlink();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsGapAtRestartOnlyIfNodeWasCutOff(boolean wasCutOff) {
+        if (wasCutOff) {
+            nodes.get(0).channels().forEach(channel -> channel.other().setSuspended(true));
+        }
+        nodes.disconnectAll();
+        assertGaps(watcher, 0L);
+
+        // The new process has nothing to report.
+        nodes.get(0).realm().broker().missedEvents().take("n2");
+        nodes.get(0).changeBootId();
+        nodes.connectAll();
+
+        assertThat(watcher.received()).hasSize(wasCutOff ? 1 : 0);
+    }
+
+    @Test
     void reportsEventsThatOverloadedChannelDrops() {
         subscriber.subscribe(TOPIC);
         nodes.get(0).channelBytes(20_000);
