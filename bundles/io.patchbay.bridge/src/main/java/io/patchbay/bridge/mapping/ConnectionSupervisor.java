@@ -349,7 +349,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
 
     /** Returns a check that a link that works now also opens after its connector is replaced. */
     public UpdateCheck.Baseline beforeUpdate() {
-        if (!isOpen() || !currentError().isEmpty()) {
+        if (!isWorking()) {
             return Optional::empty;
         }
         synchronized (this) {
@@ -359,13 +359,21 @@ public final class ConnectionSupervisor implements AutoCloseable {
         }
     }
 
-    private synchronized Optional<String> regression(
+    private Optional<String> regression(
             @Nullable LinkSpec formerSpec, @Nullable BridgeConnector formerConnector) {
-        boolean hasOnlyConnectorChanged =
-                connector != formerConnector && Objects.equals(spec, formerSpec) && !isClosed;
-        return hasOnlyConnectorChanged && !isOpen()
-                ? Optional.of("link " + name + " no longer opens: " + currentError)
-                : Optional.empty();
+        synchronized (this) {
+            if (connector == formerConnector || !Objects.equals(spec, formerSpec) || isClosed) {
+                return Optional.empty();
+            }
+        }
+        return isWorking()
+                ? Optional.empty()
+                : Optional.of("link " + name + " no longer opens: " + currentError());
+    }
+
+    /** Most connectors connect in the background, so being open is not enough. */
+    private boolean isWorking() {
+        return isOpen() && currentError().isEmpty();
     }
 
     /** Waits until the timeout elapses, the link changes or {@link #signal} is called. */

@@ -3,14 +3,56 @@ package io.patchbay.bridge.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.spi.deploy.UpdateCheck.Baseline;
+import io.patchbay.support.spec.UnknownKeyPolicy;
+
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 class ConnectionSupervisorTest {
     private static final Duration NEVER = Duration.ofHours(1);
+
+    private static BridgeConnector connectorWithError(Supplier<Optional<String>> error) {
+        return (name, settings) ->
+                new BrokerConnection() {
+                    @Override
+                    public Optional<String> currentError() {
+                        return error.get();
+                    }
+
+                    @Override
+                    public void close() {}
+                };
+    }
+
+    @Test
+    void updatedConnectorMustConnectAndNotOnlyOpen() {
+        var spec = new LinkSpec("link", "test", Map.of(), UnknownKeyPolicy.REJECT);
+        var error = new AtomicReference<>(Optional.of("not connected yet"));
+        try (var link = new ConnectionSupervisor("link", settings -> settings, () -> NEVER)) {
+            link.update(spec, connectorWithError(Optional::empty));
+            await().atMost(Duration.ofMinutes(1)).until(link::isOpen);
+            Baseline baseline = link.beforeUpdate();
+
+            link.update(spec, connectorWithError(error::get));
+            await().atMost(Duration.ofMinutes(1)).until(link::isOpen);
+
+            assertThat(baseline.regression())
+                    .hasValue("link link no longer opens: not connected yet");
+            error.set(Optional.empty());
+            await().atMost(Duration.ofMinutes(1)).until(() -> baseline.regression().isEmpty());
+        }
+    }
 
     @Test
     void backoffContinuesWhenOtherMappingsReleaseTheLink() throws Exception {

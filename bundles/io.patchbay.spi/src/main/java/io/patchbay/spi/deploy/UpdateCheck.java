@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * An OSGi service of a bundle that uses plug-ins, which tells the deployer whether they still work
- * after an update. Thread-safe and non-blocking.
+ * after an update. Thread-safe; its methods return in bounded time.
  */
 @ConsumerType
 @FunctionalInterface
