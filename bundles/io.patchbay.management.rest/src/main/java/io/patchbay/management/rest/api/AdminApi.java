@@ -5,6 +5,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
 import io.patchbay.api.management.ManagementOperation;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -188,16 +189,26 @@ public final class AdminApi implements HttpRoute {
         return runInSession(
                 request,
                 session ->
-                        readBody(route, request)
+                        readBody(session, route.operation(), request)
                                 .thenApply(whole -> new ArgumentBinder(route, bindings, whole))
                                 .thenCompose(binder -> call(session, route, binder.payload()))
                                 .thenApply(result -> response(route, request, result)));
     }
 
-    private static CompletionStage<HttpRequest> readBody(AdminRoute route, HttpRequest request) {
-        return route.operation().maxBodyBytes() > 0 && request.body().length == 0
-                ? request.exchange().readBody().thenApply(request::withBody)
-                : CompletableFuture.completedStage(request);
+    /** Any user of any realm can authenticate, so that alone does not earn a large body. */
+    private CompletionStage<HttpRequest> readBody(
+            LocalSession session, ManagementOperation operation, HttpRequest request) {
+        if (operation.maxBodyBytes() == 0 || request.body().length > 0) {
+            return CompletableFuture.completedStage(request);
+        }
+        if (operation.scope() == ManagementOperation.Scope.MASTER
+                && !session.realm().equals(RealmDirectory.MASTER)) {
+            String reason =
+                    "this procedure requires a session in realm '" + RealmDirectory.MASTER + "'";
+            securityLog.denied(session, Action.CALL.permission(), Uri.of(operation.uri()), reason);
+            throw new AdminApiException(403, WampError.NOT_AUTHORIZED.toString(), reason);
+        }
+        return request.exchange().readBody().thenApply(request::withBody);
     }
 
     private static CompletionStage<Payload> call(

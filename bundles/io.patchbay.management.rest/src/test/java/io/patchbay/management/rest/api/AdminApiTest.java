@@ -4,11 +4,17 @@ import static io.patchbay.management.rest.api.RouteMatchingTest.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.management.ManagementOperation;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Payload;
@@ -18,8 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 class AdminApiTest {
     private static final List<ManagementOperation> OPERATIONS =
@@ -77,6 +85,49 @@ class AdminApiTest {
     })
     void sameOriginAndNonBrowserRequestsPassCsrfCheck(String header, String value) {
         assertThat(status("POST", Map.of(header, List.of(value)))).isEqualTo(401);
+    }
+
+    private static <T> T stub(Class<T> type, Map<String, Object> results) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (proxy, method, arguments) -> results.get(method.getName())));
+    }
+
+    @Test
+    void refusesUploadOfTenantWithoutReadingIt() {
+        LocalSession tenant =
+                stub(
+                        LocalSession.class,
+                        Map.of(
+                                "id", 1L,
+                                "realm", Uri.of("shop"),
+                                "identity", Identity.ofUser("ann", "password"),
+                                "connection", TestClient.local()));
+        var tenantApi =
+                new AdminApi(stub(LocalSessions.class, Map.of("join", completedStage(tenant))));
+        List<ManagementOperation> operations =
+                List.of(
+                        ManagementProcedure.onMaster("bundle.install", "Install a bundle")
+                                .maxBodyBytes(48 << 20)
+                                .route("POST /bundles")
+                                .answers(call -> "")
+                                .operation());
+        tenantApi.catalog = () -> operations;
+        var upload =
+                new HttpRequest(
+                        "POST",
+                        new TargetUri("http", "admin.example", 18081, "/bundles", ""),
+                        "/bundles",
+                        Map.of(),
+                        Map.of("authorization", List.of("Basic YW5uOnNlY3JldA==")),
+                        new byte[0],
+                        TestClient.local(),
+                        stub(HttpExchange.class, Map.of("readBody", new CompletableFuture<>())));
+
+        assertThat(tenantApi.handle(upload))
+                .isCompletedWithValueMatching(response -> response.status() == 403);
     }
 
     @Test
