@@ -4,6 +4,7 @@ import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
+import io.patchbay.cli.command.ScreenSize;
 import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 public final class TrafficCommands {
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
+
+    /** The headline, which may wrap, a blank line, the header, a warning and the cursor's line. */
+    private static final int OTHER_LINES = 6;
 
     private static final Option REALM =
             Option.of(
@@ -113,6 +117,14 @@ public final class TrafficCommands {
             };
         }
 
+        String defaultSort() {
+            return switch (member) {
+                case "sessions" -> "rate_in";
+                case "uris" -> "rate";
+                default -> "publications";
+            };
+        }
+
         private static Table totalsBy(String column) {
             return new Table(Stream.concat(Stream.of(column), TOTALS.stream()).toList());
         }
@@ -176,9 +188,18 @@ public final class TrafficCommands {
         while (!terminal.isOutputClosed()) {
             Object result = client.get(path);
             Object totals = view.path.isEmpty() ? result : client.get(base);
+            ScreenSize screen = ScreenSize.current();
+            List<?> items = Values.array(Values.get(result, view.member));
+            // Scrolling would hide the first rows, which are the busiest.
+            List<?> visible =
+                    items.stream().limit(Math.max(1, screen.rows() - OTHER_LINES)).toList();
+            String sort = invocation.find(SORT).orElse(view.defaultSort());
             terminal.out().print(CLEAR_SCREEN);
             terminal.println(headline(totals) + "\n");
-            print(invocation, view, result);
+            terminal.println(
+                    String.join(
+                            "\n", view.table.including(sort).fit(visible, screen.columns(), sort)));
+            warnIfIncomplete(terminal, result);
             Thread.sleep(REFRESH_INTERVAL);
         }
     }

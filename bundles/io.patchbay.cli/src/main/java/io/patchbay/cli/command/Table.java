@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Prints JSON objects as aligned columns with a header on a terminal, and otherwise as
@@ -20,6 +21,8 @@ import java.util.Locale;
 public record Table(List<String> columns) {
     /** The width at which a cell is truncated on a terminal, unless it is in the last column. */
     private static final int MAX_CELL_WIDTH = 60;
+
+    private static final int MIN_CELL_WIDTH = 20;
 
     public static Table of(String... columns) {
         return new Table(List.of(columns));
@@ -35,6 +38,13 @@ public record Table(List<String> columns) {
         } else {
             print(terminal, items);
         }
+    }
+
+    /** Returns a table that has the column, at the end if this one lacks it. */
+    public Table including(String column) {
+        return columns.contains(column)
+                ? this
+                : new Table(Stream.concat(columns.stream(), Stream.of(column)).toList());
     }
 
     /** Returns the escaped cells of each item. */
@@ -68,7 +78,7 @@ public record Table(List<String> columns) {
             terminal.info("No entries.");
         } else {
             rows.addFirst(columns.stream().map(Table::title).toList());
-            printAligned(terminal, rows);
+            align(rows, MAX_CELL_WIDTH).forEach(terminal.out()::println);
         }
         terminal.out().flush();
     }
@@ -80,10 +90,32 @@ public record Table(List<String> columns) {
                 .toUpperCase(Locale.ROOT);
     }
 
-    private void printAligned(Terminal terminal, List<List<String>> rows) {
+    /**
+     * Returns the header and the rows as lines that do not wrap. Columns that do not fit are left
+     * out, from the right.
+     *
+     * @param essential a column that is kept in any case
+     */
+    public List<String> fit(List<?> items, int width, String essential) {
+        var cells = new ArrayList<>(rows(items));
+        cells.addFirst(columns.stream().map(Table::title).toList());
+        List<String> lines =
+                align(cells, Math.clamp(width * 2L / 5, MIN_CELL_WIDTH, MAX_CELL_WIDTH));
+        if (columns.size() <= 2 || lines.stream().allMatch(line -> line.length() <= width)) {
+            return lines.stream()
+                    .map(line -> line.substring(0, Math.min(width, line.length())))
+                    .toList();
+        }
+        var fewer = new ArrayList<>(columns);
+        fewer.remove(columns.size() - (columns.getLast().equals(essential) ? 2 : 1));
+        return new Table(fewer).fit(items, width, essential);
+    }
+
+    private List<String> align(List<List<String>> rows, int maxCellWidth) {
+        var lines = new ArrayList<String>();
         int[] widths = new int[columns.size() - 1];
         for (List<String> row : rows) {
-            Arrays.setAll(widths, i -> Math.clamp(row.get(i).length(), widths[i], MAX_CELL_WIDTH));
+            Arrays.setAll(widths, i -> Math.clamp(row.get(i).length(), widths[i], maxCellWidth));
         }
         for (List<String> row : rows) {
             var line = new StringBuilder();
@@ -95,7 +127,8 @@ public record Table(List<String> columns) {
                                         : cell + " ".repeat(widths[i] - cell.length()))
                         .append("  ");
             }
-            terminal.out().println(line.append(row.getLast()).toString().stripTrailing());
+            lines.add(line.append(row.getLast()).toString().stripTrailing());
         }
+        return lines;
     }
 }

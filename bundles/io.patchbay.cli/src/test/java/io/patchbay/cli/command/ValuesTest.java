@@ -48,6 +48,18 @@ class ValuesTest {
     }
 
     @Test
+    void narrowTableLosesItsLastColumnsButNotTheEssentialOne() {
+        var items = List.of(Map.of("id", 7, "user", "ann", "age", 3, "queue_bytes", 900));
+        Table table = Table.of("id", "user", "age").including("queue_bytes");
+
+        assertThat(table.fit(items, 26, "queue_bytes"))
+                .containsExactly("ID  USER  AGE  QUEUE BYTES", "7   ann   3    900");
+        assertThat(table.fit(items, 25, "queue_bytes"))
+                .containsExactly("ID  USER  QUEUE BYTES", "7   ann   900");
+        assertThat(table.fit(items, 5, "queue_bytes")).containsExactly("ID  Q", "7   9");
+    }
+
+    @Test
     void tableCellsFormatTimesAndEscapeControlCharacters() {
         var item = Map.of("ts", 1500, "user", Map.of("groups", List.of("a", "b\tc")));
 
