@@ -25,6 +25,9 @@ final class RealmTraffic implements TrafficMonitor {
     /** Confined to the worker thread, like the totals of its latest sample. */
     final History history = new History();
 
+    /** Shared by the realm's traces, so that starting another one gains no time. */
+    final ExplanationBudget traceExplanations = new ExplanationBudget(System::nanoTime);
+
     private final long[] sampledTotals = new long[Series.values().length];
     private final LongAdder dropped = new LongAdder();
     private volatile List<Trace> runningTraces = List.of();

@@ -29,6 +29,7 @@ final class RecentFailures {
     private static final int MAX_EXPLANATIONS_AT_ONCE = 25;
 
     private final IntSupplier capacity;
+    private final ExplanationBudget budget = new ExplanationBudget(System::nanoTime);
 
     /** Oldest first. Keys are compared only with a bounded number of others. */
     private final Map<Kind, Map<Map<String, String>, Entry>> byKind = new EnumMap<>(Kind.class);
@@ -95,7 +96,8 @@ final class RecentFailures {
 
     /**
      * Computes the explanations of the latest denials and discards the other pending ones, which
-     * would retain outdated grants. Also applies a smaller capacity. Must not run on an event loop.
+     * would retain outdated grants. Also applies a smaller capacity. Must be called on the worker
+     * thread.
      */
     void compact() {
         var pending = new LinkedHashMap<Entry, Supplier<String>>();
@@ -114,7 +116,10 @@ final class RecentFailures {
         }
         pending.reversed().entrySet().stream()
                 .limit(MAX_EXPLANATIONS_AT_ONCE)
-                .forEach(each -> explain(each.getKey(), each.getValue().get()));
+                .forEach(
+                        each ->
+                                budget.tryCompute(each.getValue())
+                                        .ifPresent(text -> explain(each.getKey(), text)));
     }
 
     private synchronized void explain(Entry entry, String explanation) {
@@ -122,8 +127,8 @@ final class RecentFailures {
     }
 
     /**
-     * Returns a modifiable row for each entry, newest first within a kind. Must not run on an event
-     * loop.
+     * Returns a modifiable row for each entry, newest first within a kind. Must be called on the
+     * worker thread.
      */
     List<Map<String, Object>> rows() {
         compact();

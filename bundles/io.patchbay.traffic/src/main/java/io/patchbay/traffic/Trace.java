@@ -31,6 +31,7 @@ final class Trace {
     static final int MAX_BUFFERED_STEPS = 500;
     static final String PAYLOAD = "payload";
 
+    static final String NOT_EXPLAINED = "(too many decisions to explain; narrow the filter)";
     private static final Duration RETENTION = Duration.ofMinutes(1);
     private static final int MAX_DECODED_BYTES = 8192;
     private static final int MAX_TEXT_LENGTH = 1024;
@@ -60,7 +61,7 @@ final class Trace {
     private long endNanos;
     private boolean isRunning = true;
 
-    private record Offered(Map<String, Object> row, Supplier<String> detail) {}
+    private record Offered(TraceStep.Kind kind, Map<String, Object> row, Supplier<String> detail) {}
 
     Trace(
             RealmTraffic realm,
@@ -80,7 +81,7 @@ final class Trace {
             return;
         }
         if (permits.get() > 0 && permits.decrementAndGet() >= 0) {
-            offered.add(new Offered(row(step), step.detail()));
+            offered.add(new Offered(step.kind(), row(step), step.detail()));
         } else {
             skipped.increment();
         }
@@ -171,7 +172,7 @@ final class Trace {
     /** Computes the details promptly, because they retain the grants of their time. */
     private void collect() {
         for (Offered step = offered.poll(); step != null; step = offered.poll()) {
-            putIfSet(step.row, "detail", Rows.abbreviate(step.detail.get(), MAX_TEXT_LENGTH));
+            putIfSet(step.row, "detail", Rows.abbreviate(detailOf(step), MAX_TEXT_LENGTH));
             buffer.addLast(step.row);
             sequence++;
             if (buffer.size() > MAX_BUFFERED_STEPS) {
@@ -181,6 +182,14 @@ final class Trace {
                 }
             }
         }
+    }
+
+    private String detailOf(Offered step) {
+        return switch (step.kind) {
+            case ALLOWED, DENIED ->
+                    realm.traceExplanations.tryCompute(step.detail).orElse(NOT_EXPLAINED);
+            default -> step.detail.get();
+        };
     }
 
     /**

@@ -10,6 +10,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -64,8 +65,18 @@ record TraceFilter(String authid, long session, Uri uri, MatchPolicy match) {
                         || (step.peer() instanceof TraceStep.SessionPeer peer
                                 && isClient(peer.session(), peer.authid()));
         Uri target = request.uri();
-        return involvesClient
-                && (uri.toString().isEmpty() || (target != null && match.matches(uri, target)));
+        if (uri.toString().isEmpty()) {
+            return involvesClient && !isCausedByWatching(request);
+        }
+        return involvesClient && target != null && match.matches(uri, target);
+    }
+
+    /** A tenant's tools log in to the traced realm and call these procedures for every poll. */
+    private static boolean isCausedByWatching(TraceStep.Request request) {
+        String target = Objects.toString(request.uri(), "");
+        return target.equals("bondy.trace.read")
+                || target.startsWith("bondy.traffic.")
+                || (target.equals("bondy.user.logged_in") && request.action().equals("publish"));
     }
 
     private boolean isClient(long id, String name) {

@@ -60,6 +60,20 @@ class TraceTest {
         assertThat(filter(Map.of(key, value)).matches(step())).isEqualTo(isMatch);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "call, bondy.trace.read",
+        "call, bondy.traffic.totals",
+        "publish, bondy.user.logged_in"
+    })
+    void showsThePollsOfToolsOnlyIfTheirUriIsTraced(String action, String uri) {
+        var request = new TraceStep.Request(1, "ann", action, Uri.of(uri), 5, 0);
+        var poll = new TraceStep(TraceStep.Kind.RECEIVED, request, null, () -> "", Payload.EMPTY);
+
+        assertThat(filter(Map.of("uri", "*")).matches(poll)).isFalse();
+        assertThat(filter(Map.of("uri", "bondy.")).matches(poll)).isTrue();
+    }
+
     @Test
     void refusesFilterThatIsEmptyOrCannotMatch() {
         assertThatThrownBy(() -> filter(Map.of())).hasMessageContaining("needs an authid");
