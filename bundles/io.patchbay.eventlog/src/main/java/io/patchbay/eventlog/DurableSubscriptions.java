@@ -169,7 +169,14 @@ final class DurableSubscriptions {
     private int count(String prefix) {
         var keys = new HashSet<String>();
         store.map(MAP).forEach(prefix, (key, value) -> keys.add(key));
-        pending.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(keys::add);
+        pending.forEach(
+                (key, write) -> {
+                    if (write.value == null) {
+                        keys.remove(key);
+                    } else if (key.startsWith(prefix)) {
+                        keys.add(key);
+                    }
+                });
         return keys.size();
     }
 

@@ -502,6 +502,18 @@ class EventLogServiceTest {
     }
 
     @Test
+    void freesQuotaOfSubscriptionThatIsBeingDeleted() {
+        startCluster(1, 100, false);
+        IntStream.range(0, 100).forEach(i -> await(a.read(start, 1, subscription("s" + i))));
+
+        a.service.unsubscribe(subscription("s0"));
+        a.service.unsubscribe(subscription("s1"));
+        await(a.read(start, 1, subscription("s1")));
+
+        assertThat(storedSubscriptions()).isEqualTo(99);
+    }
+
+    @Test
     void expiresNoSubscriptionWhileMemberIsUnreachable() {
         startCluster(1, 100, false);
         await(a.read(start, 1, subscription("billing")));
