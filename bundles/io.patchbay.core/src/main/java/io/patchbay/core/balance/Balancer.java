@@ -1,5 +1,7 @@
 package io.patchbay.core.balance;
 
+import java.util.List;
+
 /**
  * A load balancing strategy. Implementations must be thread-safe, lock-free and allocation-free.
  * Any state belongs to a single registration.
@@ -11,7 +13,7 @@ public interface Balancer {
      * @param candidates at least one candidate, in registration order
      * @param key the hash of the routing key, if this balancer is keyed
      */
-    int choose(BalancerTarget[] candidates, long key);
+    int choose(List<? extends BalancerTarget> candidates, long key);
 
     /** Returns the index of the candidate to try if the given one is unavailable. */
     default int next(int index, int size) {

@@ -1,5 +1,7 @@
 package io.patchbay.core.balance;
 
+import java.util.List;
+
 /**
  * Maps each routing key to a fixed candidate. Appending a candidate or removing the last one remaps
  * as few keys as possible. See Lamping and Veach, "A Fast, Minimal Memory, Consistent Hash
@@ -9,8 +11,8 @@ public final class JumpHashBalancer implements Balancer {
     private static final long MULTIPLIER = 2862933555777941757L;
 
     @Override
-    public int choose(BalancerTarget[] candidates, long key) {
-        return bucket(key, candidates.length);
+    public int choose(List<? extends BalancerTarget> candidates, long key) {
+        return bucket(key, candidates.size());
     }
 
     static int bucket(long key, int buckets) {

@@ -1,10 +1,12 @@
 package io.patchbay.core.balance;
 
+import java.util.List;
+
 /** Selects the callee that registered last; the others are standbys. */
 public final class LastBalancer implements Balancer {
     @Override
-    public int choose(BalancerTarget[] candidates, long key) {
-        return candidates.length - 1;
+    public int choose(List<? extends BalancerTarget> candidates, long key) {
+        return candidates.size() - 1;
     }
 
     @Override

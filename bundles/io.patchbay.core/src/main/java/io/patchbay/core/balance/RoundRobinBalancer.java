@@ -1,5 +1,6 @@
 package io.patchbay.core.balance;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Cycles through the candidates in registration order. */
@@ -7,7 +8,7 @@ public final class RoundRobinBalancer implements Balancer {
     private final AtomicInteger counter = new AtomicInteger();
 
     @Override
-    public int choose(BalancerTarget[] candidates, long key) {
-        return Integer.remainderUnsigned(counter.getAndIncrement(), candidates.length);
+    public int choose(List<? extends BalancerTarget> candidates, long key) {
+        return Integer.remainderUnsigned(counter.getAndIncrement(), candidates.size());
     }
 }

@@ -36,6 +36,9 @@ public class Callee implements CallTarget, Sender {
     private final @Nullable AtomicInteger load;
     private long registeredMicros;
 
+    /** Ascends in the registration's {@link CalleeList}. Guarded by the registry entry lock. */
+    long sequence;
+
     /**
      * @param options the options of the REGISTER message
      * @param trackLoad whether to count in-flight calls

@@ -6,7 +6,6 @@ import io.patchbay.core.balance.RegistrationBalancers;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
-import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
@@ -26,7 +25,7 @@ import java.util.function.Predicate;
  * entry lock; reads are thread-safe.
  */
 public final class Registration extends RegistryEntry {
-    private static final Callee[] NO_CALLEES = new Callee[0];
+
     private static final RemoteCalleeGroup[] NO_GROUPS = new RemoteCalleeGroup[0];
 
     /**
@@ -36,12 +35,12 @@ public final class Registration extends RegistryEntry {
     private final String procedure;
 
     private volatile RegistrationBalancers balancers;
-    private volatile Callee[] callees = NO_CALLEES;
+    private volatile CalleeList callees = CalleeList.EMPTY;
     private volatile RemoteCalleeGroup[] remoteGroups = NO_GROUPS;
     private volatile @Nullable CallQueue queue;
 
     /** All local and remote call targets, in policy order. */
-    private volatile CallTarget[] targets = NO_CALLEES;
+    private volatile List<? extends CallTarget> targets = CalleeList.EMPTY;
 
     /** Whether the entry stays in the registry for its remote callees alone. */
     boolean isCached;
@@ -80,16 +79,16 @@ public final class Registration extends RegistryEntry {
 
     /** Returns the local callees in registration order. */
     public List<Callee> callees() {
-        return List.of(callees);
+        return callees;
     }
 
     int localCalleeCount() {
-        return callees.length;
+        return callees.size();
     }
 
     /** Returns the number of callees on all nodes. */
     public int calleeCount() {
-        int count = callees.length;
+        int count = callees.size();
         for (RemoteCalleeGroup group : remoteGroups) {
             count += group.count;
         }
@@ -98,17 +97,17 @@ public final class Registration extends RegistryEntry {
 
     @Override
     public boolean isEmpty() {
-        return callees.length == 0 && (remoteGroups.length == 0 || !isCached);
+        return callees.isEmpty() && (remoteGroups.length == 0 || !isCached);
     }
 
     @Override
     public boolean isRemoteOnly() {
-        return callees.length == 0;
+        return callees.isEmpty();
     }
 
     /** Returns whether no connected node has callees. */
     boolean isOrphaned() {
-        return callees.length == 0
+        return callees.isEmpty()
                 && Arrays.stream(remoteGroups)
                         .allMatch(group -> group.remoteRealm.isDisconnected());
     }
@@ -125,20 +124,20 @@ public final class Registration extends RegistryEntry {
 
     /** Keeps an entry that is evicted between its calls from always choosing the first target. */
     void randomizeRotation() {
-        CallTarget[] all = targets;
-        int steps = all.length < 2 ? 0 : ThreadLocalRandom.current().nextInt(all.length);
+        List<? extends CallTarget> all = targets;
+        int steps = all.size() < 2 ? 0 : ThreadLocalRandom.current().nextInt(all.size());
         for (int i = 0; i < steps; i++) {
             balancers.balancer().choose(all, 0);
         }
     }
 
     boolean hasMultipleTargets() {
-        return targets.length > 1;
+        return targets.size() > 1;
     }
 
     /** Adds a callee that is newer than all known ones, regardless of the clocks of their nodes. */
     Callee join(DealerSession session, RegisterOptions options) {
-        long newest = callees.length == 0 ? 0 : callees[callees.length - 1].registeredMicros();
+        long newest = callees.isEmpty() ? 0 : callees.getLast().registeredMicros();
         for (RemoteCalleeGroup group : remoteGroups) {
             newest = Math.max(newest, group.registeredMicros);
         }
@@ -180,16 +179,16 @@ public final class Registration extends RegistryEntry {
 
     private Callee join(Callee callee, long registeredMicros) {
         callee.setRegisteredMicros(registeredMicros);
-        callees = CopyOnWriteArrays.with(callees, callee);
+        callees = callees.with(callee);
         rebuildTargets();
-        dispatchQueuedCalls();
+        dispatchQueuedCalls(callee);
         return callee;
     }
 
     /** Removes a callee and returns whether it was present. */
     boolean leave(Callee leaving) {
-        Callee[] remaining = CopyOnWriteArrays.without(callees, leaving);
-        if (remaining.length == callees.length) {
+        CalleeList remaining = callees.without(leaving);
+        if (remaining.size() == callees.size()) {
             return false;
         }
         callees = remaining;
@@ -203,19 +202,21 @@ public final class Registration extends RegistryEntry {
 
     /** Returns whether a concurrency-limited local callee could eventually serve the call. */
     boolean canServeLater(PendingCall call) {
-        return Arrays.stream(callees)
+        return callees.stream()
                 .anyMatch(callee -> callee instanceof LimitedCallee && call.canBeServedBy(callee));
     }
 
     /** Assigns free permits to queued calls. */
     void dispatchQueuedCalls() {
         if (queue != null) {
-            for (Callee callee : callees) {
-                while (callee instanceof LimitedCallee limited
-                        && limited.tryAcquire()
-                        && limited.queue().assignPermit(limited)) {}
-            }
+            callees.forEach(Registration::dispatchQueuedCalls);
         }
+    }
+
+    private static void dispatchQueuedCalls(Callee callee) {
+        while (callee instanceof LimitedCallee limited
+                && limited.tryAcquire()
+                && limited.queue().assignPermit(limited)) {}
     }
 
     /**
@@ -223,12 +224,12 @@ public final class Registration extends RegistryEntry {
      * the oldest otherwise, or 0 if there is none.
      */
     long registeredMicros() {
-        Callee[] candidates = callees;
-        if (candidates.length == 0) {
+        CalleeList candidates = callees;
+        if (candidates.isEmpty()) {
             return 0;
         }
-        int index = policy() == InvocationPolicy.LAST ? candidates.length - 1 : 0;
-        return candidates[index].registeredMicros();
+        int index = policy() == InvocationPolicy.LAST ? candidates.size() - 1 : 0;
+        return candidates.get(index).registeredMicros();
     }
 
     /**
@@ -238,13 +239,13 @@ public final class Registration extends RegistryEntry {
     @Override
     public RouteEntry localRoute() {
         Uri uri = uri();
-        int count = uri.isReserved() ? 0 : callees.length;
+        int count = uri.isReserved() ? 0 : callees.size();
         return new RouteEntry(true, match(), uri, policy(), count, registeredMicros(), List.of());
     }
 
     @Override
     public boolean hasLocalSessions() {
-        return callees.length > 0;
+        return !callees.isEmpty();
     }
 
     boolean hasRouteTo(RemoteRealm remoteRealm) {
@@ -276,12 +277,12 @@ public final class Registration extends RegistryEntry {
     }
 
     private boolean adoptPolicy(RemoteCalleeGroup oldest) {
-        if (callees.length > 0 && !oldest.isBefore(registeredMicros())) {
+        if (!callees.isEmpty() && !oldest.isBefore(registeredMicros())) {
             return false;
         }
         boolean isShared = policy() == oldest.policy && policy() != InvocationPolicy.SINGLE;
         adoptPolicy(oldest.policy);
-        return callees.length > 0 && !isShared;
+        return !callees.isEmpty() && !isShared;
     }
 
     private void adoptPolicy(InvocationPolicy newPolicy) {
@@ -301,7 +302,7 @@ public final class Registration extends RegistryEntry {
      * @throws InvalidOptionException if the policy requires a routing key and the call has none
      */
     @Nullable Callee select(RouterSession caller, CallOptions options) {
-        CallTarget[] candidates = candidates(caller, options);
+        List<? extends CallTarget> candidates = candidates(caller, options);
         Balancer balancer = balancers.balancer();
         if (balancer.isKeyed()) {
             options.checkKey();
@@ -317,19 +318,20 @@ public final class Registration extends RegistryEntry {
         Balancer balancer = balancers.incoming();
         if (isKeyed(options)) {
             // Hash over all targets so that a key maps to the same callee on every node.
-            CallTarget[] all = targets;
-            if (all.length > 0 && all[choose(all, balancer, options)] instanceof Callee callee) {
+            List<? extends CallTarget> all = targets;
+            if (!all.isEmpty()
+                    && all.get(choose(all, balancer, options)) instanceof Callee callee) {
                 return callee;
             }
         }
         return select(callees, balancer, caller, options);
     }
 
-    private CallTarget[] candidates(RouterSession caller, CallOptions options) {
-        CallTarget[] all = targets;
-        Callee[] local = callees;
+    private List<? extends CallTarget> candidates(RouterSession caller, CallOptions options) {
+        List<? extends CallTarget> all = targets;
+        CalleeList local = callees;
         return all != local
-                        && local.length > 0
+                        && !local.isEmpty()
                         && !options.isPartitioned()
                         && policy().allowsAnyCallee()
                         && caller.context().prefersLocalCallees()
@@ -345,10 +347,10 @@ public final class Registration extends RegistryEntry {
 
     /** Returns whether the policy assigns the call to a callee on another node. */
     boolean belongsToPeer(CallOptions options) {
-        CallTarget[] all = targets;
-        return all.length > 0
+        List<? extends CallTarget> all = targets;
+        return !all.isEmpty()
                 && dependsOnAllCallees(options)
-                && !(all[choose(all, balancers.incoming(), options)] instanceof Callee);
+                && !(all.get(choose(all, balancers.incoming(), options)) instanceof Callee);
     }
 
     /** Returns whether the call is routed by key and therefore waits for one specific callee. */
@@ -357,12 +359,15 @@ public final class Registration extends RegistryEntry {
     }
 
     private @Nullable Callee select(
-            CallTarget[] candidates, Balancer balancer, RouterSession caller, CallOptions options) {
-        if (candidates.length == 0) {
+            List<? extends CallTarget> candidates,
+            Balancer balancer,
+            RouterSession caller,
+            CallOptions options) {
+        if (candidates.isEmpty()) {
             return null;
         }
         int chosen = choose(candidates, balancer, options);
-        Callee first = candidates[chosen].calleeFor(caller);
+        Callee first = candidates.get(chosen).calleeFor(caller);
         if (first != null && (first.acceptsCalls() || (first.isBusy() && isKeyed(options)))) {
             return first;
         }
@@ -391,33 +396,35 @@ public final class Registration extends RegistryEntry {
             RouterSession caller,
             CallOptions options,
             Predicate<Callee> suitable) {
-        CallTarget[] candidates = caller.isRemote() ? callees : targets;
-        if (candidates.length == 0) {
+        List<? extends CallTarget> candidates = caller.isRemote() ? callees : targets;
+        if (candidates.isEmpty()) {
             return null;
         }
         Balancer balancer = balancers.balancer();
         if (!balancer.isOrdered()) {
-            CallTarget[] others =
-                    Arrays.stream(candidates)
+            List<? extends CallTarget> others =
+                    candidates.stream()
                             .filter(target -> target.calleeFor(caller) != failedCallee)
-                            .toArray(CallTarget[]::new);
-            return others.length == 0
+                            .toList();
+            return others.isEmpty()
                     ? null
                     : search(others, balancer, choose(others, balancer, options), caller, suitable);
         }
         int index = 0;
-        while (index < candidates.length && candidates[index].calleeFor(caller) != failedCallee) {
+        while (index < candidates.size()
+                && candidates.get(index).calleeFor(caller) != failedCallee) {
             index++;
         }
         int next =
-                index == candidates.length
+                index == candidates.size()
                         ? choose(candidates, balancer, options)
-                        : balancer.next(index, candidates.length);
+                        : balancer.next(index, candidates.size());
         Predicate<Callee> isAlternative = callee -> callee != failedCallee && suitable.test(callee);
         return search(candidates, balancer, next, caller, isAlternative);
     }
 
-    private static int choose(CallTarget[] candidates, Balancer balancer, CallOptions options) {
+    private static int choose(
+            List<? extends CallTarget> candidates, Balancer balancer, CallOptions options) {
         if (options.isPartitioned()) {
             return CallOptions.PARTITION_BALANCER.choose(candidates, options.routingKey());
         }
@@ -425,18 +432,18 @@ public final class Registration extends RegistryEntry {
     }
 
     private static @Nullable Callee search(
-            CallTarget[] candidates,
+            List<? extends CallTarget> candidates,
             Balancer balancer,
             int start,
             RouterSession caller,
             Predicate<Callee> suitable) {
         int index = start;
-        for (int tried = 0; tried < candidates.length; tried++) {
-            Callee callee = candidates[index].calleeFor(caller);
+        for (int tried = 0; tried < candidates.size(); tried++) {
+            Callee callee = candidates.get(index).calleeFor(caller);
             if (callee != null && suitable.test(callee)) {
                 return callee;
             }
-            index = balancer.next(index, candidates.length);
+            index = balancer.next(index, candidates.size());
         }
         return null;
     }

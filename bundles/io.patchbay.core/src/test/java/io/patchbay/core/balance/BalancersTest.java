@@ -9,16 +9,15 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 
 class BalancersTest {
-    private static BalancerTarget[] candidates(int... loads) {
-        return Arrays.stream(loads)
-                .<BalancerTarget>mapToObj(load -> () -> load)
-                .toArray(BalancerTarget[]::new);
+    private static List<BalancerTarget> candidates(int... loads) {
+        return Arrays.stream(loads).<BalancerTarget>mapToObj(load -> () -> load).toList();
     }
 
-    private static int[] chosen(Balancer balancer, BalancerTarget[] candidates, int times) {
+    private static int[] chosen(Balancer balancer, List<BalancerTarget> candidates, int times) {
         return IntStream.range(0, times).map(i -> balancer.choose(candidates, 0)).toArray();
     }
 
