@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -283,10 +284,18 @@ final class PeerChannel implements ResumableChannelHandler {
             gaps.onChannelClosed();
         }
         reader.close();
-        announcedCallers.drain(AnnouncedCaller::removeListener);
+        removeCloseListeners();
         flow.resumeAll();
         queueMemory.discard();
         pendingQueries.failAll();
         protocol.onChannelClosed(peerNode, loopState.loop());
+    }
+
+    private void removeCloseListeners() {
+        var callers = new ArrayList<AnnouncedCaller>(announcedCallers.size());
+        announcedCallers.drain(callers::add);
+        loopState
+                .incrementalTasks()
+                .addForEach(callers.iterator(), AnnouncedCaller::removeListener);
     }
 }

@@ -40,6 +40,9 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
     /** The number of CALL messages that have arrived. */
     long receivedCalls;
 
+    /** The number of outages of the channel for which the calls have been aborted. */
+    int outages;
+
     private int pauseCount;
 
     /**

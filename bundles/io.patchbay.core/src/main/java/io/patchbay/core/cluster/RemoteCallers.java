@@ -5,6 +5,7 @@ import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
@@ -25,12 +26,18 @@ final class RemoteCallers {
     /** The proxies in the order in which they are checked for idleness. */
     private final SequencedSet<RemoteCallerSession> rotation = new LinkedHashSet<>();
 
+    private int outages;
+
     RemoteCallers(PeerChannel channel) {
         this.channel = channel;
     }
 
     @Nullable RemoteCallerSession get(long session) {
-        return byId.get(session);
+        RemoteCallerSession caller = byId.get(session);
+        if (caller != null) {
+            abortCallsAfterOutage(caller);
+        }
+        return caller;
     }
 
     void add(RemoteCallerSession caller) {
@@ -39,6 +46,7 @@ final class RemoteCallers {
                 reportOldestIfIdle();
             }
         }
+        caller.outages = outages;
         byId.put(caller.session.id(), caller);
         rotation.add(caller);
     }
@@ -69,13 +77,31 @@ final class RemoteCallers {
         }
     }
 
-    /** Fails the pending calls and interrupts their callees. */
+    /** Fails the pending calls and interrupts their callees, in batches. */
     void abortCalls() {
-        byId.values().forEach(caller -> caller.realm.dealer().abortCalls(caller.dealerSession));
+        outages++;
+        channel.loopState
+                .incrementalTasks()
+                .addForEach(byId.values().iterator(), this::abortCallsAfterOutage);
     }
 
+    /** Also precedes each use of a proxy, so that a late batch cannot abort a later call. */
+    private void abortCallsAfterOutage(RemoteCallerSession caller) {
+        if (caller.outages != outages) {
+            caller.outages = outages;
+            caller.realm.dealer().abortCalls(caller.dealerSession);
+        }
+    }
+
+    /** Closes the proxies in batches. */
     void close() {
         rotation.clear();
-        byId.drain(RemoteCallerSession::close);
+        var callers = new ArrayList<RemoteCallerSession>(byId.size());
+        byId.drain(callers::add);
+        // The event loop may stop before the last batch, whereas the budget outlives it.
+        callers.forEach(caller -> caller.session.memory().discard());
+        channel.loopState
+                .incrementalTasks()
+                .addForEach(callers.iterator(), RemoteCallerSession::close);
     }
 }

@@ -28,7 +28,11 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The testaments of a realm: events to publish when a session ends. They are replicated to one
@@ -52,15 +56,43 @@ final class Testaments {
     private final Map<Long, SessionTestaments> bySession = new ConcurrentHashMap<>();
 
     /** The testaments replicated from other nodes. */
-    private final Map<Long, Replica> replicas = new ConcurrentHashMap<>();
+    private final Map<Node, NodeReplicas> replicas = new ConcurrentHashMap<>();
 
     /** The replicas whose node is unreachable. */
-    private final Map<Long, Replica> orphaned = new ConcurrentHashMap<>();
+    private final Set<NodeReplicas> orphaned = ConcurrentHashMap.newKeySet();
 
     /** Is charged for the replicas. It refuses them rather than have local sessions shed. */
     private final MemoryAccount replicaMemory;
 
-    private record Replica(Node node, SessionTestaments testaments, long bytes) {}
+    private record Replica(SessionTestaments testaments, long bytes) {
+        EventLoopExecutor loop() {
+            return testaments.session.loop();
+        }
+    }
+
+    /** The replicas from one connection to a node, which change their state together. */
+    private static final class NodeReplicas {
+        final Node node;
+        final Map<Long, Replica> bySession = new ConcurrentHashMap<>();
+
+        volatile boolean isDiscarded;
+
+        NodeReplicas(Node node) {
+            this.node = node;
+        }
+
+        /** Removes each replica on its event loop, in batches, and passes it to the action. */
+        void drain(Consumer<Replica> action) {
+            IncrementalTaskQueue.forEachOnItsLoop(
+                    bySession.values().iterator(),
+                    Replica::loop,
+                    replica -> {
+                        if (bySession.remove(replica.testaments.session.id(), replica)) {
+                            action.accept(replica);
+                        }
+                    });
+        }
+    }
 
     Testaments(Realm realm) {
         this.realm = realm;
@@ -190,23 +222,27 @@ final class Testaments {
     /** Stores the testaments of a remote session, replacing any earlier replica. */
     void storeReplica(MetaCall call) {
         RouterSession caller = call.caller();
-        release(orphaned.remove(caller.id()));
+
         Node node = realm.peers().node(call.string(0, "node"));
         List<Object> encoded = call.list(1, "testaments");
-        if (node == null || encoded.isEmpty()) {
-            release(replicas.remove(caller.id()));
-        } else {
+        removeReplica(caller.id());
+        if (node != null && !encoded.isEmpty()) {
             Identity identity = IdentityCodec.decode(MetaCall.dict("identity", call.get(2)));
             RouterSession surrogate = SurrogateSession.open(caller, identity, response -> {});
             var testaments = new SessionTestaments(realm.broker(), surrogate);
             testaments.decode(encoded);
             long bytes = REPLICA_BYTES + testaments.heapBytes();
-            release(replicas.remove(caller.id()));
             if (replicaMemory.tryReserve(bytes, Use.STATE)) {
-                replicas.put(caller.id(), new Replica(node, testaments, bytes));
+                NodeReplicas ofNode = replicas.computeIfAbsent(node, NodeReplicas::new);
+                ofNode.bySession.put(caller.id(), new Replica(testaments, bytes));
             }
         }
         call.respond();
+    }
+
+    private void removeReplica(long session) {
+        Stream.concat(replicas.values().stream(), orphaned.stream())
+                .forEach(ofNode -> release(ofNode.bySession.remove(session)));
     }
 
     /**
@@ -215,14 +251,15 @@ final class Testaments {
      * have ended.
      */
     void onNodeReachable(Node node) {
-        orphaned.forEach(
-                (id, entry) -> {
-                    if (entry.node.equals(node)) {
-                        release(orphaned.remove(id, entry) ? entry : null);
-                    } else if (entry.node.name().equals(node.name())) {
-                        publishOrphaned(id, entry);
-                    }
-                });
+        for (NodeReplicas orphans : orphaned) {
+            if (orphans.node.equals(node)) {
+                orphans.isDiscarded = true;
+                orphaned.remove(orphans);
+                orphans.drain(this::release);
+            } else if (orphans.node.name().equals(node.name())) {
+                publishOrphaned(orphans);
+            }
+        }
         ensureBackup();
     }
 
@@ -230,25 +267,33 @@ final class Testaments {
     void onNodeLost(Node node, Duration unreachableFor) {
         Duration remaining = RECONNECT_GRACE.minus(unreachableFor);
         Duration grace = remaining.isNegative() ? Duration.ZERO : remaining;
-        replicas.forEach(
-                (id, entry) -> {
-                    if (entry.node.equals(node) && replicas.remove(id, entry)) {
-                        release(orphaned.put(id, entry));
-                        EventLoopExecutor loop = entry.testaments.session.loop();
-                        Runnable publish = () -> publishOrphaned(id, entry);
-                        loop.execute(() -> loop.schedule(publish, grace));
-                    }
-                });
+        NodeReplicas orphans = replicas.remove(node);
+        Optional<Replica> any =
+                orphans == null ? Optional.empty() : orphans.bySession.values().stream().findAny();
+        if (orphans != null && any.isPresent()) {
+            orphaned.add(orphans);
+            EventLoopExecutor loop = any.get().loop();
+            loop.execute(() -> loop.schedule(() -> publishOrphaned(orphans), grace));
+        }
         ensureBackup();
     }
 
-    /**
-     * Publishes an orphaned replica unless it has already been published, discarded or replaced.
-     */
-    private void publishOrphaned(long session, Replica entry) {
-        if (orphaned.remove(session, entry)) {
-            release(entry);
-            entry.testaments.session.loop().execute(entry.testaments::publishAll);
+    /** Publishes the replicas that have not been published, discarded or replaced. */
+    private void publishOrphaned(NodeReplicas orphans) {
+        forgetIfEmpty(orphans);
+        orphans.drain(
+                replica -> {
+                    release(replica);
+                    if (!orphans.isDiscarded) {
+                        replica.testaments.publishAll();
+                    }
+                    forgetIfEmpty(orphans);
+                });
+    }
+
+    private void forgetIfEmpty(NodeReplicas orphans) {
+        if (orphans.bySession.isEmpty()) {
+            orphaned.remove(orphans);
         }
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -56,6 +57,25 @@ class TestamentFailoverTest {
         nodes.get(1).advance(PAST_GRACE_PERIOD);
 
         assertAllReceived("detached", "destroyed");
+    }
+
+    @Test
+    void publishesManyTestamentsInBatches() {
+        int sessions = 3 * IncrementalTaskQueue.BATCH_SIZE;
+        subscribers.getFirst().subscribe(TOPIC);
+        for (int i = 0; i < sessions; i++) {
+            TestClient client = nodes.client(0);
+            client.call("wamp.session.add_testament", TOPIC, List.of(i));
+            client.next(Message.Result.class);
+        }
+
+        nodes.isolate(0);
+        nodes.get(1).advance(PAST_GRACE_PERIOD);
+
+        assertThat(subscribers.getFirst().received(Message.Event.class))
+                .extracting(event -> event.payload().args())
+                .doesNotHaveDuplicates()
+                .hasSize(sessions);
     }
 
     @Test
