@@ -5,6 +5,8 @@ import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
@@ -30,10 +32,19 @@ final class MetaCall {
     static final String TOO_LARGE =
             "the result exceeds the caller's maximum message size or nesting depth";
 
+    /** The size of an ID in a list. */
+    static final int ID_BYTES = 24;
+
+    /** The size up to which a listing is not charged. */
+    static final int UNCHARGED_BYTES = 1024;
+
     private final RouterSession caller;
     private final RequestValidator validator;
     private final List<Object> args;
     private final Map<String, Object> kwargs;
+    private long heldBytes;
+    private long reservedBytes;
+    private boolean isRefused;
 
     MetaCall(RouterSession caller, Message.Call message) {
         this.caller = caller;
@@ -141,13 +152,40 @@ final class MetaCall {
         respond(result);
     }
 
+    /**
+     * Charges memory that a listing holds between its batches, until {@link #respondWithIds}. After
+     * a refusal, that rejects the call. May be called on any thread, one at a time.
+     *
+     * @return {@code false} if the listing must not grow
+     */
+    boolean tryHold(long bytes) {
+        heldBytes += bytes;
+        long missing = heldBytes - reservedBytes;
+        if (!isRefused && missing > UNCHARGED_BYTES) {
+            long more = missing + reservedBytes / 8;
+            isRefused = !caller.memory().account().tryReserve(more, Use.TRAFFIC);
+            reservedBytes += isRefused ? 0 : more;
+        }
+        return !isRefused;
+    }
+
+    /** Adds an ID to a listing, unless {@link #tryHold} refuses it. */
+    void collect(List<Long> listing, long id) {
+        if (listing.size() <= PageRequest.MAX_IDS && tryHold(ID_BYTES)) {
+            listing.add(id);
+        }
+    }
+
     void respondWithIds(List<Long> ids) {
         respondWithIds(ids, ids.size());
     }
 
     /** Responds with a listing of {@code count} IDs, unless it exceeds the limit. */
     void respondWithIds(Object listing, int count) {
-        if (count > PageRequest.MAX_IDS) {
+        caller.memory().account().adjust(-reservedBytes);
+        if (isRefused) {
+            reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+        } else if (count > PageRequest.MAX_IDS) {
             String text = "the result has more than %d IDs; request pages with 'limit' and 'after'";
             reject(WampError.PAYLOAD_SIZE_EXCEEDED, text.formatted(PageRequest.MAX_IDS));
         } else {

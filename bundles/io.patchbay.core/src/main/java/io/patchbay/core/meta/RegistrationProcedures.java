@@ -54,7 +54,7 @@ final class RegistrationProcedures extends RegistryProcedures<Registration> {
 
     private void listCallees(MetaCall call) {
         Registration registration = find(call);
-        var collector = new PageCollector(PageRequest.of(call));
+        var collector = new PageCollector(PageRequest.of(call), call::tryHold);
         PageRequest.ALL.forEach(
                 call.caller(),
                 registration.callees().iterator(),

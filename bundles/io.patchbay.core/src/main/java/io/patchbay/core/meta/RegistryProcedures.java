@@ -70,7 +70,10 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
                 call.caller(),
                 registry.from(page.firstId()),
                 entry -> !entry.isRemoteOnly(),
-                entry -> Objects.requireNonNull(ids.get(entry.match().wireName())).add(entry.id()),
+                entry ->
+                        call.collect(
+                                Objects.requireNonNull(ids.get(entry.match().wireName())),
+                                entry.id()),
                 () -> call.respondWithIds(ids, ids.values().stream().mapToInt(List::size).sum()));
     }
 

@@ -6,6 +6,8 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionMemory;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -14,6 +16,8 @@ import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,9 +35,13 @@ import java.util.stream.Stream;
  * caller's event loop until it completes, and read-only afterwards.
  */
 final class ScatterGather {
+    private static final Logger LOG = LoggerFactory.getLogger(ScatterGather.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     static final String UNANSWERED_NODES = "x_unanswered";
     private static final String LOCAL_NODE = "";
+
+    /** Larger results are decoded and merged off the event loop. */
+    private static final int MAX_INLINE_MERGE_BYTES = 128 * 1024;
 
     /** Errors that are ignored if another node returns a result. */
     private static final Set<Uri> NOT_FOUND_ERRORS =
@@ -55,6 +63,9 @@ final class ScatterGather {
 
     /** The decoded results of a {@link #query}. */
     private final List<List<?>> lists = new ArrayList<>();
+
+    /** The part of the results that is charged to the caller until they are merged. */
+    private long chargedBytes;
 
     private Message.@Nullable Error errorResponse;
 
@@ -123,10 +134,7 @@ final class ScatterGather {
             MetaProcedure local) {
         Runnable resume = caller.suspend();
         Consumer<ScatterGather> onComplete =
-                responses -> {
-                    resume.run();
-                    responses.respond(call.request(), strategy, limit);
-                };
+                responses -> responses.respond(call.request(), strategy, limit, resume);
         var gather = new ScatterGather(caller, strategy, onComplete);
         gather.scatter(peers, call.procedure(), call.payload().detach());
         gather.pendingNodes.add(LOCAL_NODE);
@@ -162,7 +170,7 @@ final class ScatterGather {
             if (strategy == null) {
                 lists.add((List<?>) result.payload().args().get(0));
             } else {
-                results.add(result.payload().detach());
+                addResult(result.payload());
             }
             if (strategy == MergeStrategy.ANY) {
                 pendingNodes.clear();
@@ -180,6 +188,20 @@ final class ScatterGather {
         }
     }
 
+    private void addResult(Payload result) {
+        long bytes = result.heapSize();
+        if (bytes <= MetaCall.UNCHARGED_BYTES) {
+            results.add(result.detach());
+        } else if (caller.memory().account().tryReserve(bytes, Use.TRAFFIC)) {
+            chargedBytes += bytes;
+            results.add(result.detach());
+        } else {
+            errorResponse =
+                    Message.Error.of(
+                            Message.CALL, 1, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+        }
+    }
+
     private void complete() {
         if (deadline != null) {
             deadline.cancel();
@@ -189,13 +211,32 @@ final class ScatterGather {
         }
     }
 
-    private void respond(long request, MergeStrategy strategy, int limit) {
+    private void respond(long request, MergeStrategy strategy, int limit, Runnable resume) {
         List<String> nodes =
                 Stream.concat(pendingNodes.stream(), unreachableNodes.stream()).toList();
         Dict details = nodes.isEmpty() ? Dict.EMPTY : Dict.of(UNANSWERED_NODES, nodes);
-        if (!caller.send(merge(request, details, strategy, limit))) {
-            caller.send(tooLarge(request, details, MetaCall.TOO_LARGE));
+        Consumer<Message.ToClient> send =
+                response -> {
+                    resume.run();
+                    caller.memory().account().adjust(-chargedBytes);
+                    if (!caller.send(response)) {
+                        caller.send(tooLarge(request, details, MetaCall.TOO_LARGE));
+                    }
+                };
+        if (chargedBytes <= MAX_INLINE_MERGE_BYTES) {
+            send.accept(merge(request, details, strategy, limit));
+        } else {
+            CompletableFuture.supplyAsync(() -> merge(request, details, strategy, limit))
+                    .exceptionally(failure -> mergeFailed(request, failure))
+                    .thenAcceptAsync(send, caller.loop());
         }
+    }
+
+    private Message.ToClient mergeFailed(long request, Throwable cause) {
+        caller.counters().internalErrors.increment();
+        LOG.error("Failed to merge the results of a meta procedure for {}", caller, cause);
+        String text = "the results of the nodes cannot be merged";
+        return Message.Error.of(Message.CALL, request, WampError.UNAVAILABLE, text);
     }
 
     private Message.ToClient merge(long request, Dict details, MergeStrategy strategy, int limit) {

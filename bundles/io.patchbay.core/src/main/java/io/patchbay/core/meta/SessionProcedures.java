@@ -63,7 +63,7 @@ final class SessionProcedures {
                 call,
                 PageRequest.of(call),
                 filter == null ? session -> !session.isTrusted() : filter,
-                session -> ids.add(session.id()),
+                session -> call.collect(ids, session.id()),
                 () -> call.respondWithIds(ids));
     }
 

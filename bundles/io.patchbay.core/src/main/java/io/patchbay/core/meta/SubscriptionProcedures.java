@@ -50,7 +50,7 @@ final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
      * none.
      */
     private void match(MetaCall call) {
-        var collector = new PageCollector(PageRequest.of(call));
+        var collector = new PageCollector(PageRequest.of(call), bytes -> true);
         Uri topic = Uri.of(call.string(0, "topic"));
         var found = new LinkedHashSet<Long>();
         registry.forEachMatch(topic, subscription -> found.add(subscription.id()));
@@ -93,7 +93,11 @@ final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
 
     private void listSubscribers(MetaCall call) {
         Subscription subscription = find(call);
-        var collector = new PageCollector(PageRequest.of(call));
+        var collector = new PageCollector(PageRequest.of(call), call::tryHold);
+        if (!call.tryHold((long) Long.BYTES * subscription.subscriberCount())) {
+            call.respondWithIds(List.of()); // no room for the snapshot that the visit takes
+            return;
+        }
         Runnable resume = call.caller().suspend();
         subscription.visit(
                 call.caller().loopState(),

@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 class PageCollectorTest {
     @Test
     void stopsCollectingOnceTheResultWouldBeRejected() {
-        var collector = new PageCollector(PageRequest.ALL);
+        var collector = new PageCollector(PageRequest.ALL, bytes -> true);
 
         LongStream.rangeClosed(1, PageRequest.MAX_IDS + 10).forEach(collector::offer);
 

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.access.Decision;
 import io.patchbay.core.RouterKit;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -89,6 +93,37 @@ class LargeRealmTest {
         assertThat(listed(caller)).containsExactlyInAnyOrderElementsOf(ids);
         caller.call("wamp.registration.list_callees", registration);
         assertThat(listed(caller)).containsExactlyElementsOf(ids);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "wamp.session.list",
+                "wamp.subscription.list",
+                "wamp.subscription.list_subscribers"
+            })
+    void chargesListingsWhileTheyAreCollected(String procedure) {
+        List<TestClient> clients = join();
+        clients.forEach(client -> client.subscribe("news." + client.session()));
+        long subscription =
+                clients.stream().mapToLong(c -> c.subscribe("news")).max().orElseThrow();
+        Object[] arguments =
+                procedure.endsWith("subscribers") ? new Object[] {subscription} : new Object[0];
+        MemoryBudget realm = kit.realm().policy().memory();
+        kit.advance(Duration.ofSeconds(1));
+        long idle = realm.used();
+        MemoryAccount filler = realm.openUnsheddable("test");
+        filler.reserve(realm.available(Use.TRAFFIC) - 200_000);
+
+        clients.forEach(client -> client.call(procedure, arguments));
+        List<Message> responses = clients.stream().map(c -> c.next(Message.class)).toList();
+
+        assertThat(responses).hasAtLeastOneElementOfType(Message.Error.class);
+        clients.getFirst().call(procedure, arguments);
+        clients.getFirst().next(Message.Result.class);
+        filler.close();
+        kit.advance(Duration.ofSeconds(1));
+        assertThat(realm.used()).isEqualTo(idle);
     }
 
     private List<TestClient> join() {
