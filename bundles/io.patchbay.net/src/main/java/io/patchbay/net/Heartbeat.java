@@ -14,17 +14,15 @@ public final class Heartbeat {
     /** Bounds the extra timeouts granted for data in network buffers. */
     private static final int MAX_EXTRA_TIMEOUTS = 12;
 
-    /** Activity is sampled in steps, so a ping is late by at most this fraction of the interval. */
-    private static final int CHECKS_PER_INTERVAL = 3;
-
     private final NettyConnection connection;
     private final Duration interval;
     private final Duration timeout;
     private final Runnable ping;
     private final Runnable onTimeout;
-    private boolean dataReceived;
+
     private boolean awaitingPong;
-    private int idleChecks;
+    private long lastActivityNanos;
+    private long lastSampleNanos;
     private Timer timer;
     private int readStateChanges;
     private long written;
@@ -54,16 +52,18 @@ public final class Heartbeat {
         this.timeout = timeout;
         this.ping = ping;
         this.onTimeout = onTimeout;
-        this.timer = connection.loop().schedule(this::check, step());
+        this.lastActivityNanos = now();
+        this.lastSampleNanos = lastActivityNanos;
+        this.timer = connection.loop().schedule(this::check, interval);
     }
 
     /** Records inbound data. Any data counts as a response to a ping. */
     public void onDataReceived() {
-        dataReceived = true;
+        lastActivityNanos = now();
         if (awaitingPong) {
             awaitingPong = false;
             timer.cancel();
-            timer = connection.loop().schedule(this::check, step());
+            timer = connection.loop().schedule(this::check, interval);
         }
     }
 
@@ -71,53 +71,57 @@ public final class Heartbeat {
         timer.cancel();
     }
 
-    private Duration step() {
-        return Duration.ofNanos(interval.toNanos() / CHECKS_PER_INTERVAL);
+    private long now() {
+        return connection.channel().eventLoop().ticker().nanoTime();
     }
 
     private void check() {
         if (connection.isClosing()) {
             return;
         }
+        long now = now();
         // A pong cannot be received while reading is paused.
-        boolean alive =
-                dataReceived
-                        || !connection.isReading()
-                        || readStateChanges != connection.readStateChanges();
+        boolean wasPaused =
+                !connection.isReading()
+                        || (awaitingPong && readStateChanges != connection.readStateChanges());
         readStateChanges = connection.readStateChanges();
-        boolean pingDelayed = sampleProgress();
-        if (!alive && awaitingPong) {
-            if (pingDelayed && connection.mayExtendTimeouts()) {
-                timer = connection.loop().schedule(this::check, timeout);
-            } else {
-                NettyChannels.setCloseCause(
-                        connection.channel(), "the client did not answer a ping");
-                onTimeout.run();
-            }
-            return;
+        boolean pingDelayed = sampleProgress(now - lastSampleNanos);
+        lastSampleNanos = now;
+        if (wasPaused) {
+            awaitingPong = false;
+            lastActivityNanos = now;
         }
-        idleChecks = alive ? 0 : idleChecks + 1;
-        awaitingPong = idleChecks >= CHECKS_PER_INTERVAL;
+        if (!awaitingPong) {
+            pingIfIdle(interval.minusNanos(now - lastActivityNanos));
+        } else if (pingDelayed && connection.mayExtendTimeouts()) {
+            timer = connection.loop().schedule(this::check, timeout);
+        } else {
+            NettyChannels.setCloseCause(connection.channel(), "the client did not answer a ping");
+            onTimeout.run();
+        }
+    }
+
+    private void pingIfIdle(Duration remaining) {
+        awaitingPong = !remaining.isPositive();
         if (awaitingPong) {
             pingOffset = connection.flushedBytes();
             ping.run();
         }
-        dataReceived = false;
-        timer = connection.loop().schedule(this::check, awaitingPong ? timeout : step());
+        timer = connection.loop().schedule(this::check, awaitingPong ? timeout : remaining);
     }
 
     /**
      * Returns whether the peer may still be reading data that precedes the ping. Later data does
      * not count, because the socket of a dead peer accepts data too.
      */
-    private boolean sampleProgress() {
+    private boolean sampleProgress(long elapsedNanos) {
         long now = connection.writtenBytes();
         long progress = Math.max(0, (awaitingPong ? Math.min(now, pingOffset) : now) - written);
         written = now;
         boolean delayed = progress > 0 || buffered >= BYTES_PER_TIMEOUT;
         if (!awaitingPong || progress == 0) {
             double timeouts =
-                    awaitingPong ? 1 : (double) step().toNanos() / Math.max(1, timeout.toNanos());
+                    awaitingPong ? 1 : (double) elapsedNanos / Math.max(1, timeout.toNanos());
             buffered = Math.max(0, buffered - (long) (timeouts * BYTES_PER_TIMEOUT));
         }
         buffered = Math.min(buffered + progress, MAX_EXTRA_TIMEOUTS * BYTES_PER_TIMEOUT);

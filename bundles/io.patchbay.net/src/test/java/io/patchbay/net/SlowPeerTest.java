@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Timeouts on a channel whose clock and socket the test controls. */
 class SlowPeerTest {
@@ -127,6 +128,25 @@ class SlowPeerTest {
         connection.send(message);
 
         assertThat(message.releases()).isEqualTo(2);
+    }
+
+    @Test
+    void heartbeatSleepsUntilThePeerHasBeenIdleForTheInterval() {
+        var pings = new AtomicInteger();
+        Duration interval = TIMEOUT.multipliedBy(3);
+        var heartbeat =
+                new Heartbeat(connection, interval, TIMEOUT, pings::incrementAndGet, () -> {});
+        assertThat(channel.runScheduledPendingTasks()).isEqualTo(interval.toNanos());
+
+        run(5, 0);
+        heartbeat.onDataReceived();
+        run(29, 0);
+        assertThat(pings).hasValue(0);
+        run(1, 0);
+        assertThat(pings).hasValue(1);
+
+        heartbeat.onDataReceived();
+        assertThat(channel.runScheduledPendingTasks()).isEqualTo(interval.toNanos());
     }
 
     @Test
