@@ -176,6 +176,16 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /**
+     * Releases the charge for a large message that has been taken out of the buffers to be
+     * delivered. It would otherwise take the room that its receivers need.
+     */
+    public final void onDelivering(int messageLength) {
+        if (messageLength > NettyLoop.SCRATCH_BYTES) {
+            chargeInput();
+        }
+    }
+
     private void closeInboundAccount() {
         if (inboundAccount != null) {
             inboundAccount.close();

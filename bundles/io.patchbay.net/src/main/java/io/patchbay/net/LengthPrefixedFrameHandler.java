@@ -88,6 +88,7 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
         fillBuffer(in, frameSize);
         if (bufferedBytes == frameSize) {
             byte[] frame = detachBuffer();
+            onDelivering(frameSize);
             onFrameComplete();
             deliver(header, frame, HEADER_BYTES);
             connection.loop().frameBuffers().release(frame);

@@ -53,7 +53,13 @@ public abstract class NettyConnection implements SharingConnection {
      */
     private static final int MAX_PENDING_PONGS_BYTES = 64 * 1024;
 
+    /** The header of a pong, and what a channel counts for a queued buffer. */
+    private static final int PONG_OVERHEAD_BYTES = 100;
+
     private static final int MIN_BATCH_BYTES = 512;
+
+    /** The pongs and unused buffer capacity that a stalled connection holds without a charge. */
+    private static final int UNCHARGED_OUTPUT_BYTES = 1024;
 
     /**
      * The size at which a batch is written and a new one started. Growing a buffer would copy it,
@@ -75,7 +81,14 @@ public abstract class NettyConnection implements SharingConnection {
     private @Nullable ByteBuf batch;
     private @Nullable OutputBacklog backlog;
     private @Nullable Timer closeTimer;
-    private int batchBytes = MIN_BATCH_BYTES;
+    private @Nullable MemoryAccount stalledAccount;
+
+    /** The average length of recent batches. */
+    private int batchBytes;
+
+    // Both count since the output last drained.
+    private int spareBytes;
+    private long pongBytes;
     private boolean flushScheduled;
     private boolean awaitingDrain;
     private boolean handlerReading = true;
@@ -312,7 +325,9 @@ public abstract class NettyConnection implements SharingConnection {
             out = null;
         }
         if (out == null) {
-            int capacity = loop.hasManyUnflushed() ? bytes : Math.max(batchBytes, bytes);
+            // Spare capacity adds up if buffers stay queued, and is not part of the pending bytes.
+            int expected = awaitingDrain ? batchBytes : Math.max(batchBytes, MIN_BATCH_BYTES);
+            int capacity = loop.hasManyUnflushed() ? bytes : Math.max(expected, bytes);
             out = channel.alloc().directBuffer(capacity);
             batch = out;
         }
@@ -380,8 +395,10 @@ public abstract class NettyConnection implements SharingConnection {
     }
 
     /** Called after a pong was written. Pauses reading if the peer does not read the pongs. */
-    protected final void onPongWritten() {
-        if (pendingBytes() > MAX_PENDING_PONGS_BYTES) {
+    protected final void onPongWritten(int payloadLength) {
+        long pending = pendingBytes();
+        pongBytes = Math.min(pongBytes + PONG_OVERHEAD_BYTES + payloadLength, pending);
+        if (pending > MAX_PENDING_PONGS_BYTES) {
             setPausedByTransport(true);
         }
     }
@@ -458,6 +475,7 @@ public abstract class NettyConnection implements SharingConnection {
      */
     public void onDisconnected() {
         closing = true;
+        releaseStalledOutput();
         if (batch != null) {
             batch.release();
             batch = null;
@@ -515,7 +533,8 @@ public abstract class NettyConnection implements SharingConnection {
 
     private void writeBatch(ByteBuf out) {
         int bytes = out.readableBytes();
-        batchBytes = Math.clamp((batchBytes + bytes) / 2, MIN_BATCH_BYTES, MAX_BATCH_BYTES);
+        batchBytes = Math.min((batchBytes + bytes) / 2, MAX_BATCH_BYTES);
+        spareBytes = Math.min(spareBytes + out.writableBytes(), MAX_BATCH_BYTES);
         batch = null;
         if (backlog == null) {
             write(out);
@@ -532,10 +551,35 @@ public abstract class NettyConnection implements SharingConnection {
 
     private void checkDrained() {
         if (pendingBytes() == 0) {
+            releaseStalledOutput();
             onAllWritten();
-        } else if (!awaitingDrain) {
+            return;
+        }
+        chargeStalledOutput();
+        if (!awaitingDrain) {
             awaitingDrain = true;
             awaitDrain();
+        }
+    }
+
+    /** Charges the part of a session's unwritten output that the core does not know of. */
+    private void chargeStalledOutput() {
+        long bytes = spareBytes + pongBytes;
+        boolean isCharged = bytes > UNCHARGED_OUTPUT_BYTES && !realm.equals(NO_REALM);
+        if (stalledAccount == null && isCharged && channel.isActive()) {
+            stalledAccount = openInputAccount();
+        }
+        if (stalledAccount != null && bytes != stalledAccount.bytes()) {
+            stalledAccount.adjust(bytes - stalledAccount.bytes());
+        }
+    }
+
+    private void releaseStalledOutput() {
+        spareBytes = 0;
+        pongBytes = 0;
+        if (stalledAccount != null) {
+            stalledAccount.close();
+            stalledAccount = null;
         }
     }
 

@@ -49,7 +49,8 @@ class NodeMemoryTest {
     @Test
     void stateLeavesRoomForTraffic() {
         fill("one", Use.STATE);
-        assertThat(open("one").tryReserve(5 * MIB, Use.TRAFFIC)).isTrue();
+        // State gets 2/3 of the node and traffic 3/4. One account may take 3/4 of the difference.
+        assertThat(open("one").tryReserve(LIMIT / 16, Use.TRAFFIC)).isTrue();
         assertThat(shed).isEmpty();
     }
 

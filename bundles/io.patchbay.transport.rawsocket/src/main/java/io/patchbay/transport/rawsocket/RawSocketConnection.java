@@ -48,7 +48,7 @@ final class RawSocketConnection extends NettyConnection {
     /** Responds to a PING. Pauses reading if the peer does not read the PONGs. */
     void pong(byte[] payload, int offset, int length) {
         writeFrame(RawSocketFrameHeader.PONG, length).writeBytes(payload, offset, length);
-        onPongWritten();
+        onPongWritten(length);
     }
 
     /**

@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,28 @@ class BackPressureTest {
                 client.readBytes(60_000);
             }
             flood.join();
+        }
+    }
+
+    @Test
+    void chargesAPongUntilItIsRead() throws Exception {
+        int length = 15_000_000;
+        Uri realm = Uri.of("com.example.pongs");
+        MemoryBudget input = NodeMemory.SHARED.realm(realm).input();
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            peer.onLoop(
+                    connection -> {
+                        connection.chargeTo(realm, 1);
+                        return true;
+                    });
+
+            client.write(RawClient.frame(PING | length, new byte[length]));
+            assertThat(client.readInt()).isEqualTo(PONG | length);
+            await().until(() -> input.used() >= length);
+
+            client.readBytes(length);
+            await().until(() -> input.used() == 0);
         }
     }
 

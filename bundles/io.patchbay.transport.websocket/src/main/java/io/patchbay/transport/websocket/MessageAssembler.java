@@ -157,6 +157,7 @@ final class MessageAssembler {
             byte[] message = fragments;
             int length = fragmentsLength;
             reset();
+            connection.reader().onDelivering(length);
             completeMessage(message, 0, length);
         }
     }

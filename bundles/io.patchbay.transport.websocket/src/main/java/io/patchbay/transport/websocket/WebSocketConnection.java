@@ -153,7 +153,7 @@ final class WebSocketConnection extends NettyConnection {
     /** Responds to a ping. Pauses reading if the peer does not read the pongs. */
     void pong(byte[] payload, int offset, int length) {
         writeFrame(FrameHeader.PONG, length).writeBytes(payload, offset, length);
-        onPongWritten();
+        onPongWritten(length);
     }
 
     /** Aborts the session and closes the connection after a protocol violation. */

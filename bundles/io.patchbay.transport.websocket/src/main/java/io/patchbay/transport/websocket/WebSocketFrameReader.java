@@ -151,6 +151,7 @@ final class WebSocketFrameReader extends FrameHandler {
     private void deliverIfComplete() {
         if (bufferedBytes == header.size() + header.length()) {
             byte[] frame = detachBuffer();
+            onDelivering(header.length());
             deliverFrame(frame, 0);
             connection.loop().frameBuffers().release(frame);
             countDelivered(1);
