@@ -98,10 +98,11 @@ public final class SessionMemory {
     }
 
     private boolean admitsState(long bytes) {
-        long missing = Math.min(bytes, needed() + bytes - reserved);
-        if (missing <= 0) {
+        if (bytes <= 0) {
             return true;
         }
+        // A surplus is checked too, because it was granted for traffic or could not be refused.
+        long missing = Math.clamp(needed() + bytes - reserved, 0, bytes);
         boolean fits = account.tryReserve(missing, Use.STATE);
         reserved += fits ? missing : 0;
         return fits;
@@ -268,7 +269,7 @@ public final class SessionMemory {
             reserved = needed;
         }
         updateConstrained();
-        if (pendingBytes.getAsLong() > 0) {
+        if (pendingBytes.getAsLong() > 0 || sharedEvents != null) {
             scheduleTrim();
         }
     }

@@ -100,6 +100,24 @@ class SessionMemoryTest {
         callee.close();
     }
 
+    @Test
+    void memoryOfWrittenRepliesDoesNotAdmitState() {
+        for (int round = 0; round < 4; round++) {
+            reader.connection().stall();
+            for (int i = 0; i < 1000; i++) {
+                long request = reader.nextRequest();
+                reader.send(new Message.Subscribe(request, Dict.EMPTY, Uri.of("t." + request)));
+            }
+            kit.settle();
+            reader.connection().drain();
+            kit.settle();
+        }
+        kit.advance(Duration.ofSeconds(1));
+
+        // A session gets 3/4 of the 2/3 that are for state.
+        assertThat(used()).isBetween(LIMIT / 4L, LIMIT / 2L + 10_000);
+    }
+
     private LocalSession registerInProcess(LocalSession.CallHandler handler) {
         LocalSession callee = kit.local("joe");
         callee.register(Uri.of("local"), Dict.EMPTY, handler);
