@@ -66,11 +66,10 @@ final class RetainedEventReplay {
         RouterSession session = subscriber.session;
         RetainedEvent latest = events.latest(topic, session, session.loop().nanoTime());
         if (latest != null) {
-            session.queue()
-                    .deliver(
-                            new EncodedEvent(latest.toEvent(subscriber.subscription), null),
-                            session,
-                            RequestTrace.NONE);
+            var event =
+                    EncodedEvent.ofReplay(
+                            latest.toEvent(subscriber.subscription), events.encodings());
+            session.queue().deliver(event, session, RequestTrace.NONE);
         }
     }
 

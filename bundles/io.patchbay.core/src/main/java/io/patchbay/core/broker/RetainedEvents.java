@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SharedEncodings;
 import io.patchbay.spi.realm.RetentionLimits;
 import io.patchbay.support.memory.StorageAccount;
 import io.patchbay.wamp.Uri;
@@ -40,10 +41,16 @@ final class RetainedEvents {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong digest = new AtomicLong();
+    private final SharedEncodings encodings = new SharedEncodings();
     private final StorageAccount memory;
 
     RetainedEvents(StorageAccount memory) {
         this.memory = memory;
+    }
+
+    /** Returns the encodings that new subscribers are still reading. */
+    SharedEncodings encodings() {
+        return encodings;
     }
 
     void releaseMemory() {

@@ -89,7 +89,9 @@ final class ConnectionOutput implements SessionOutput {
     @Override
     public @Nullable SharedEncoding share(EncodedEvent event) {
         try {
-            return sharing == null ? null : event.share(codec, connection.maxMessageBytes());
+            return sharing == null
+                    ? null
+                    : event.share(codec, sharing.maxCopiedBytes(), connection.maxMessageBytes());
         } catch (RuntimeException | Error e) {
             closeAfterFailure(e);
             return null;

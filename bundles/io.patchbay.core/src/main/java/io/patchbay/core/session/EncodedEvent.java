@@ -17,8 +17,12 @@ public final class EncodedEvent {
     /** Copies are written more efficiently, so an event is shared only beyond this total. */
     private static final int MAX_COPIED_BYTES = 512 * 1024;
 
+    /** A connection copies this much of a shared event at once, so sharing less saves nothing. */
+    private static final int MIN_REPLAY_SHARED_BYTES = 16 * 1024;
+
     private final Event event;
     private final @Nullable String shardKey;
+    private @Nullable SharedEncodings replays;
     private @Nullable Encoded lastUsed;
     private @Nullable List<Encoded> encodings;
 
@@ -45,6 +49,13 @@ public final class EncodedEvent {
         this.shardKey = shardKey;
     }
 
+    /** Creates the event for one subscriber, which shares it with others that get it meanwhile. */
+    public static EncodedEvent ofReplay(Event event, SharedEncodings replays) {
+        var encoded = new EncodedEvent(event, null);
+        encoded.replays = replays;
+        return encoded;
+    }
+
     /** Returns whether a subscriber with the given shard key receives the event. */
     public boolean matchesShard(@Nullable String key) {
         return shardKey == null || key == null || shardKey.equals(key);
@@ -65,12 +76,18 @@ public final class EncodedEvent {
     /**
      * Returns the encoding that a subscriber should send by reference, or {@code null} if it gets a
      * copy or the event exceeds its size limit. The codec must belong to the calling thread.
+     *
+     * @param minBytes the length up to which the subscriber needs a copy
      */
-    public @Nullable SharedEncoding share(MessageCodec codec, int maxMessageBytes) {
+    public @Nullable SharedEncoding share(MessageCodec codec, int minBytes, int maxMessageBytes) {
+        if (replays != null) {
+            return shareReplay(
+                    replays, codec, Math.max(minBytes, MIN_REPLAY_SHARED_BYTES), maxMessageBytes);
+        }
         Encoded encoded = encoded(codec);
         byte[] bytes = encoded.bytes;
         if (bytes == null
-                || bytes.length <= SessionMemory.ALLOWANCE_BYTES
+                || bytes.length <= Math.max(minBytes, SessionMemory.ALLOWANCE_BYTES)
                 || bytes.length > maxMessageBytes) {
             return null;
         }
@@ -82,10 +99,21 @@ public final class EncodedEvent {
         return shared == null ? startSharing(encoded, bytes) : shared;
     }
 
+    private @Nullable SharedEncoding shareReplay(
+            SharedEncodings encodings, MessageCodec codec, int minBytes, int maxBytes) {
+        var key = new SharedEncodings.Key(event, codec.format());
+        SharedEncoding shared = encodings.get(key);
+        byte[] bytes = shared == null ? bytes(codec) : shared.bytes();
+        if (bytes == null || bytes.length <= minBytes || bytes.length > maxBytes) {
+            return null;
+        }
+        return shared == null ? encodings.add(key, bytes) : shared;
+    }
+
     private synchronized SharedEncoding startSharing(Encoded encoded, byte[] bytes) {
         SharedEncoding shared = encoded.shared;
         if (shared == null) {
-            shared = new SharedEncoding(bytes);
+            shared = new SharedEncoding(bytes, null);
             encoded.shared = shared;
         }
         return shared;

@@ -22,7 +22,11 @@ public final class SharedEncoding {
     private int references;
     private volatile @Nullable MemoryAccount account;
 
-    SharedEncoding(byte[] bytes) {
+    @SuppressWarnings("UnusedVariable") // keeps the entry of SharedEncodings
+    private final SharedEncodings.@Nullable Key key;
+
+    SharedEncoding(byte[] bytes, SharedEncodings.@Nullable Key key) {
+        this.key = key;
         this.bytes = bytes;
         this.heapBytes = bytes.length;
     }

@@ -12,6 +12,8 @@ import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +71,19 @@ class SharedEventsTest {
         assertThat(used() - idle).isGreaterThan(EVENT_BYTES);
         subscribers.getFirst().readAll();
         assertThat(used()).isEqualTo(idle);
+    }
+
+    @Test
+    void newSubscribersShareARetainedEvent() {
+        publisher.publish("topic", Dict.of("retain", true), Payload.of("x".repeat(50_000)));
+        var first = new Subscriber(0, "other");
+        var second = new Subscriber(1, "other");
+
+        first.client.subscribe("topic", Dict.of("get_retained", true));
+        second.client.subscribe("topic", Dict.of("get_retained", true));
+
+        assertThat(second.unread.getFirst().bytes()).isSameAs(first.unread.getFirst().bytes());
+        kit.realm().broker().clearRetained();
     }
 
     @Test
@@ -180,6 +195,7 @@ class SharedEventsTest {
                             (proxy, method, args) ->
                                     switch (method.getName()) {
                                         case "pendingBytes", "pendingSharedBytes" -> unreadBytes();
+                                        case "maxCopiedBytes" -> 0;
                                         case "send" ->
                                                 args[0] instanceof SharedMessage message
                                                         ? hold(message)

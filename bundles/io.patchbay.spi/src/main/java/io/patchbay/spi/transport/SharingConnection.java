@@ -10,6 +10,11 @@ public interface SharingConnection extends Connection {
      */
     void send(SharedMessage message);
 
+    /** Returns the length up to which a message must be copied, because sharing saves nothing. */
+    default int maxCopiedBytes() {
+        return 0;
+    }
+
     /** Returns the part of {@link #pendingBytes} that belongs to shared messages. */
     long pendingSharedBytes();
 }

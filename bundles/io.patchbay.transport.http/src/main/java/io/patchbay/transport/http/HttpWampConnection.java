@@ -7,15 +7,17 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.BatchReader;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.net.Deadline;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
+import io.patchbay.spi.transport.SharedMessage;
+import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -34,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
  * receive request at a time carries outbound messages. The connection closes if no receive request
  * arrives within the reconnect timeout. Confined to the event loop.
  */
-final class HttpWampConnection implements Connection {
+final class HttpWampConnection implements SharingConnection {
     /** The time that a client has to fetch pending messages after closing starts. */
     private static final Duration LINGER = Duration.ofSeconds(5);
 
@@ -46,6 +48,14 @@ final class HttpWampConnection implements Connection {
 
     /** The estimated heap size of an idle connection and its peer. */
     private static final int CONNECTION_BYTES = 4096;
+
+    /** An HTTP connection buffers about this much of a response, even if it is shared. */
+    private static final int MAX_COPIED_BYTES = 128 * 1024;
+
+    /** The part of the replay buffer that {@link #CONNECTION_BYTES} covers. */
+    private static final int UNCHARGED_REPLAY_BYTES = 1024;
+
+    private static final Duration MEMORY_RETRY_DELAY = Duration.ofMillis(100);
 
     private final MemoryBudget budget;
     private final NettyLoop loop;
@@ -67,9 +77,11 @@ final class HttpWampConnection implements Connection {
     private boolean reading = true;
     private boolean deliveryScheduled;
     private boolean flushScheduled;
+    private boolean retryScheduled;
     private boolean closed;
     private volatile boolean trusted;
     private @Nullable MemoryAccount account;
+    private @Nullable MemoryAccount replayAccount;
     private volatile Uri realm = Uri.of("(none)");
 
     /**
@@ -203,6 +215,28 @@ final class HttpWampConnection implements Connection {
         reserveMemory(message.length);
         traffic.sent(message.length);
         flushLater();
+    }
+
+    @Override
+    public int maxCopiedBytes() {
+        return MAX_COPIED_BYTES;
+    }
+
+    @Override
+    public void send(SharedMessage message) {
+        if (closeReason != null) {
+            message.release();
+            return;
+        }
+        outbox.add(message);
+        message.budget().onWriteDeferred();
+        traffic.sent(message.bytes().length);
+        flushLater();
+    }
+
+    @Override
+    public long pendingSharedBytes() {
+        return outbox.pendingSharedBytes();
     }
 
     @Override
@@ -399,10 +433,63 @@ final class HttpWampConnection implements Connection {
         if (receiveRequest != null && !receiveRequest.send(outbox)) {
             awaitNextReceive();
         }
+        chargeReplayBuffer();
+        retrySharedMessageLater();
         if (outbox.isEmpty() && closeReason != null) {
             closeNow();
         } else if (outbox.isEmpty() && hadPending && handler != null) {
             handler.drained();
+        }
+    }
+
+    /**
+     * Charges the response that a long-poll client has yet to acknowledge. Without room for it, the
+     * response cannot be repeated.
+     */
+    private void chargeReplayBuffer() {
+        long bytes = outbox.ownReplayBytes() - deliveryMode.replayBytes();
+        if (bytes <= UNCHARGED_REPLAY_BYTES) {
+            closeReplayAccount();
+            return;
+        }
+        if (replayAccount == null) {
+            replayAccount =
+                    NodeMemory.SHARED
+                            .realm(realm)
+                            .open(
+                                    "the last response to " + info.remote(),
+                                    () -> loop.execute(this::dropReplayBuffer));
+        }
+        long growth = bytes - replayAccount.bytes();
+        if (growth <= 0) {
+            replayAccount.shrinkTo(bytes);
+        } else if (!replayAccount.tryReserve(growth, MemoryBudget.Use.TRAFFIC)) {
+            dropReplayBuffer();
+        }
+    }
+
+    private void dropReplayBuffer() {
+        outbox.trimReplayBuffer(0);
+        closeReplayAccount();
+    }
+
+    private void closeReplayAccount() {
+        if (replayAccount != null) {
+            replayAccount.close();
+            replayAccount = null;
+        }
+    }
+
+    /** Nothing signals that the budget has room for the next slice again. */
+    private void retrySharedMessageLater() {
+        if (receiveRequest != null && outbox.isNextShared() && !retryScheduled) {
+            retryScheduled = true;
+            Runnable retry =
+                    () -> {
+                        retryScheduled = false;
+                        flush();
+                    };
+            loop.schedule(retry, MEMORY_RETRY_DELAY);
         }
     }
 
@@ -437,6 +524,8 @@ final class HttpWampConnection implements Connection {
         }
         closed = true;
         closeAccount();
+        closeReplayAccount();
+        outbox.clear();
         closeReason = closeReason == null ? CloseReason.NORMAL : closeReason;
         deadline.cancel();
         rejectSendRequests();

@@ -67,6 +67,6 @@ record LongPollDeliveryStrategy(
     @Override
     public ReceiveRequest receive(ReceiveContext context) {
         context.outbox().trimReplayBuffer(0);
-        return new PollRequest(context.subprotocol(), context.response());
+        return new PollRequest(context);
     }
 }

@@ -3,6 +3,7 @@ package io.patchbay.transport.http.sse;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.transport.http.ReceiveRequest;
+import io.patchbay.transport.http.ResponseStream;
 import io.patchbay.transport.http.SequencedMessageQueue;
 
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,9 @@ import java.util.concurrent.Flow;
 
 /**
  * The event stream in the response to a receive request (HTML standard, "Server-sent events"). It
- * sends only as fast as the client reads. All methods except those of {@link Flow} are confined to
- * the connection's event loop.
+ * sends only as fast as the client reads. Confined to the connection's event loop.
  */
-final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, Flow.Subscription {
+final class EventStream implements ReceiveRequest {
     /**
      * The retry interval, padded for proxies and browsers that wait for their first buffer to fill.
      */
@@ -25,16 +25,18 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
             ("retry: 1000\n:" + " ".repeat(2048) + "\n\n").getBytes(US_ASCII);
 
     private static final byte[] HEARTBEAT = ":\n\n".getBytes(US_ASCII);
+    private static final byte[] END_OF_EVENT = "\n\n".getBytes(US_ASCII);
+
     private static final int CHUNK_BYTES = 16 * 1024;
 
-    private final Executor loop;
+    private final ResponseStream stream;
     private final Runnable onWritable;
     private final int replayBytes;
-    private Flow.@Nullable Subscriber<? super ByteBuffer> client;
-    private long demand;
     private boolean preambleSent;
     private byte @Nullable [] closeEvent;
-    private boolean isTerminated;
+
+    /** How much of the next message has been sent, if that is shared. */
+    private int offset;
 
     /**
      * Creates the stream.
@@ -43,47 +45,31 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
      * @param replayBytes the size of the replay buffer for sent messages
      */
     EventStream(Executor loop, Runnable onWritable, int replayBytes) {
-        this.loop = loop;
+        this.stream = new ResponseStream(loop, this::onDemand);
         this.onWritable = onWritable;
         this.replayBytes = replayBytes;
     }
 
-    @Override
-    public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
-        loop.execute(
-                () -> {
-                    client = subscriber;
-                    subscriber.onSubscribe(this);
-                });
+    Flow.Publisher<ByteBuffer> body() {
+        return stream;
     }
 
-    @Override
-    public void request(long count) {
-        loop.execute(
-                () -> {
-                    demand += count;
-                    if (!preambleSent) {
-                        preambleSent = true;
-                        write(PREAMBLE);
-                    }
-                    tryFinish();
-                    onWritable.run();
-                });
-    }
-
-    /**
-     * Stops the stream. The connection learns of the disconnect through the exchange's abort
-     * callback.
-     */
-    @Override
-    public void cancel() {
-        loop.execute(() -> isTerminated = true);
+    private void onDemand() {
+        if (!preambleSent) {
+            preambleSent = true;
+            write(PREAMBLE);
+        }
+        tryFinish();
+        onWritable.run();
     }
 
     @Override
     public boolean send(SequencedMessageQueue outbox) {
-        while (demand > 0 && !outbox.isEmpty() && closeEvent == null && !isTerminated) {
-            write(encodeEvents(outbox));
+        while (stream.isWritable() && !outbox.isEmpty() && closeEvent == null) {
+            if (outbox.isNextShared() && !outbox.hasSlice()) {
+                break;
+            }
+            write(outbox.isNextShared() ? encodeSlice(outbox) : encodeEvents(outbox));
             outbox.trimReplayBuffer(replayBytes);
         }
         return true;
@@ -91,42 +77,61 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
 
     private static byte[] encodeEvents(SequencedMessageQueue outbox) {
         var chunk = new ByteArrayOutputStream();
-        while (!outbox.isEmpty() && chunk.size() < CHUNK_BYTES) {
-            byte[] message = outbox.take();
-            String fields = "event: wamp\nid: " + outbox.lastSequence() + "\ndata: ";
-            chunk.writeBytes(fields.getBytes(US_ASCII));
-            put(chunk, message);
-            chunk.writeBytes("\n\n".getBytes(US_ASCII));
+        while (!outbox.isEmpty() && !outbox.isNextShared() && chunk.size() < CHUNK_BYTES) {
+            putFields(chunk, outbox);
+            put(chunk, ByteBuffer.wrap(outbox.take()));
+            chunk.writeBytes(END_OF_EVENT);
         }
         return chunk.toByteArray();
+    }
+
+    private byte[] encodeSlice(SequencedMessageQueue outbox) {
+        var chunk = new ByteArrayOutputStream();
+        if (offset == 0) {
+            putFields(chunk, outbox);
+        }
+        ByteBuffer slice = outbox.slice(offset);
+        offset += slice.remaining();
+        put(chunk, slice);
+        if (offset == outbox.nextLength()) {
+            offset = 0;
+            outbox.take();
+            chunk.writeBytes(END_OF_EVENT);
+        }
+        return chunk.toByteArray();
+    }
+
+    private static void putFields(ByteArrayOutputStream chunk, SequencedMessageQueue outbox) {
+        String fields = "event: wamp\nid: " + (outbox.lastSequence() + 1) + "\ndata: ";
+        chunk.writeBytes(fields.getBytes(US_ASCII));
     }
 
     /**
      * Writes a message with line breaks replaced by spaces. A line break would end the event's
      * data, and in a message it can only be whitespace.
      */
-    private static void put(ByteArrayOutputStream chunk, byte[] message) {
-        int from = 0;
-        for (int position = 0; position < message.length; position++) {
+    @SuppressWarnings("ByteBufferBackingArray") // wraps a whole array
+    private static void put(ByteArrayOutputStream chunk, ByteBuffer data) {
+        byte[] message = data.array();
+        int from = data.position();
+        int end = data.limit();
+        for (int position = from; position < end; position++) {
             if (message[position] == '\n' || message[position] == '\r') {
                 chunk.write(message, from, position - from);
                 chunk.write(' ');
                 from = position + 1;
             }
         }
-        chunk.write(message, from, message.length - from);
+        chunk.write(message, from, end - from);
     }
 
     private void write(byte[] chunk) {
-        if (client != null && !isTerminated) {
-            demand--;
-            client.onNext(ByteBuffer.wrap(chunk));
-        }
+        stream.write(ByteBuffer.wrap(chunk));
     }
 
     @Override
     public boolean onIdle() {
-        if (demand > 0) {
+        if (stream.isWritable() && offset == 0) {
             write(HEARTBEAT);
         }
         return true;
@@ -143,16 +148,19 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
     }
 
     private void finish(String reason) {
+        if (offset > 0) {
+            stream.abort(); // any further event would complete the truncated one
+            return;
+        }
         closeEvent = ("event: transport_error\ndata: " + reason + "\n\n").getBytes(US_ASCII);
         tryFinish();
     }
 
     /** Sends the pending close event and completes the stream once there is demand. */
     private void tryFinish() {
-        if (client != null && closeEvent != null && demand > 0 && !isTerminated) {
+        if (closeEvent != null && stream.isWritable()) {
             write(closeEvent);
-            isTerminated = true;
-            client.onComplete();
+            stream.complete();
         }
     }
 
@@ -162,7 +170,7 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
      */
     @Override
     public boolean onAborted(SequencedMessageQueue outbox) {
-        isTerminated = true;
+        stream.cancel();
         return true;
     }
 }

@@ -70,7 +70,7 @@ record SseDeliveryStrategy(
         var stream = new EventStream(context.loop(), context.onWritable(), replayBytes);
         context.response()
                 .complete(
-                        HttpResponse.streamed(200, stream)
+                        HttpResponse.streamed(200, stream.body())
                                 .withHeader("content-type", "text/event-stream")
                                 .withHeader("cache-control", "no-cache, no-transform")
                                 .withHeader("x-accel-buffering", "no"));

@@ -1,6 +1,7 @@
 package io.patchbay.transport.http.longpoll;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -9,9 +10,13 @@ import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
+import io.patchbay.api.serializer.BatchWriter;
+import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.HttpTransportClient;
 import io.patchbay.testkit.RawHttpConnection;
 import io.patchbay.testkit.RawHttpConnection.Response;
@@ -19,6 +24,8 @@ import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.StubSharedMessage;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +38,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -194,6 +202,54 @@ class LongPollDeliveryStrategyTest {
         assertThat(exchange("POST", receive, "", "Last-Event-ID: 1").text()).isEqualTo("[2]");
         assertThat(exchange("POST", receive, "", "Last-Event-ID: 0").status()).isEqualTo(410);
         peer.awaitClosed();
+    }
+
+    @Test
+    void chargesAResponseUntilTheNextPoll() throws Exception {
+        Uri realm = Uri.of("com.example.unacknowledged");
+        MemoryBudget budget = NodeMemory.SHARED.realm(realm);
+        try (LongPollClient client = connect("wamp.2.json")) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            peer.onLoop(
+                    connection -> {
+                        connection.chargeTo(realm, 1);
+                        return true;
+                    });
+            peer.send(new byte[1_000_000]);
+
+            client.poll();
+            await().until(() -> budget.used() > 1_000_000 && budget.used() < 1_500_000);
+
+            client.startPoll();
+            await().until(() -> budget.used() < 500_000);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wamp.2.json, 0, 0", "wamp.2.json.batched, 0, 1", "wamp.2.msgpack.batched, 4, 0"})
+    void streamsASharedMessageOnItsOwn(String protocol, int prefix, int suffix) throws Exception {
+        var message = new StubSharedMessage(bytes("0123456789".repeat(30_000)));
+        var batch = new BatchWriter(prefix == 0);
+        batch.add(message.bytes(), message.bytes().length, EMPTY, 0, 0);
+        byte[] expected = Arrays.copyOf(batch.bytes(), prefix + message.bytes().length + suffix);
+        try (LongPollClient client = connect(protocol)) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            peer.send(bytes("[1]"));
+            peer.onLoop(
+                    connection -> {
+                        ((SharingConnection) connection).send(message);
+                        return true;
+                    });
+            peer.send(bytes("[3]"));
+
+            assertThat(client.receive()).hasSize(prefix + 3 + suffix);
+            Response shared = client.poll();
+            assertThat(shared.body()).isEqualTo(expected);
+            assertThat(shared.headers()).containsEntry("last-event-id", "2");
+            assertThat(message.releases()).isZero();
+            assertThat(client.poll().text()).contains("[3]");
+            assertThat(message.releases()).isOne();
+        }
     }
 
     @Test

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.testkit.HttpTransportClient;
 import io.patchbay.testkit.RawHttpConnection;
 import io.patchbay.testkit.RawHttpConnection.Response;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
+import io.patchbay.testsupport.StubSharedMessage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,31 @@ class EventStreamTest {
                     .containsEntry("x-accel-buffering", "no");
             assertThat(nextEvent(client)).isEqualTo("event: wamp\nid: 1\ndata: [1]");
             assertThat(nextEvent(client)).isEqualTo("event: wamp\nid: 2\ndata: [2,   \"x\"]");
+        }
+    }
+
+    @Test
+    void sendsASharedMessageOnceThereIsMemory() throws Exception {
+        var message = new StubSharedMessage(bytes("12345678\n".repeat(30_000)));
+        message.setMayCopy(false);
+        try (SseClient client = connect()) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            peer.send(bytes("[1]"));
+            peer.onLoop(
+                    connection -> {
+                        ((SharingConnection) connection).send(message);
+                        return true;
+                    });
+            peer.send(bytes("[3]"));
+            client.openStream();
+            assertThat(nextEvent(client)).endsWith("[1]");
+
+            message.setMayCopy(true);
+
+            assertThat(nextEvent(client))
+                    .isEqualTo("event: wamp\nid: 2\ndata: " + "12345678 ".repeat(30_000));
+            assertThat(nextEvent(client)).isEqualTo("event: wamp\nid: 3\ndata: [3]");
+            assertThat(message.releases()).isOne();
         }
     }
 
