@@ -199,6 +199,7 @@ public final class Broker {
             session.memory().release(bytes);
             return;
         }
+        session.queue().catchUp();
         Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
         subscriber.isRelay = isRelay;
         if (!Objects.equals(subscriber.shardKey, key)) {
@@ -269,7 +270,7 @@ public final class Broker {
                             }
                             listener.subscribed(session, entry, isNew);
                         });
-        var subscriber = new Subscriber(session, Objects.requireNonNull(subscription));
+        var subscriber = new Subscriber(state, Objects.requireNonNull(subscription));
         subscription.join(subscriber);
         state.subscriptions().put(subscription.id(), subscriber);
         return subscriber;
@@ -287,6 +288,7 @@ public final class Broker {
                 Action.UNSUBSCRIBE,
                 subscriber.subscription.uri(),
                 subscriber.subscription.match())) {
+            session.queue().catchUp();
             state.subscriptions().remove(message.subscription());
             remove(subscriber);
             session.send(new Unsubscribed(message.request(), Dict.EMPTY));
@@ -304,6 +306,7 @@ public final class Broker {
      */
     public boolean revoke(BrokerSession state, long subscription, @Nullable String reason) {
         RouterSession session = state.session();
+        session.queue().catchUp();
         Subscriber subscriber = state.subscriptions().remove(subscription);
         if (subscriber == null) {
             return false;

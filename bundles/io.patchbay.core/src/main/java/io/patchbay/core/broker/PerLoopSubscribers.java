@@ -1,19 +1,23 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.core.runtime.FanOutQueue;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.EncodedEvent;
+import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** The subscribers of one subscription that share an event loop. Confined to that event loop. */
-final class PerLoopSubscribers {
+final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
     private static final String EXCLUDED =
             "the options of the publication exclude the subscriber (exclude_me, exclude, eligible or rkey)";
 
@@ -51,7 +55,8 @@ final class PerLoopSubscribers {
 
     void visit(LongConsumer visitor, Runnable onComplete) {
         // A copy, because a removal reorders the array between two batches.
-        Stream<Subscriber> current = Arrays.stream(subscribers.clone()).filter(Objects::nonNull);
+        Stream<Subscriber> current =
+                Arrays.stream(Arrays.copyOf(subscribers, size)).filter(Objects::nonNull);
         loopState
                 .incrementalTasks()
                 .addForEach(
@@ -60,26 +65,52 @@ final class PerLoopSubscribers {
                         onComplete);
     }
 
-    /** Delivers an event to the subscribers that match its shard key and subscriber filter. */
+    /** Iterates from the end, because a removal moves the last subscriber towards the start. */
+    @Override
+    public Iterator<FanOutQueue.Receiver> iterator() {
+        return new Iterator<>() {
+            private int remaining = size;
+
+            @Override
+            public boolean hasNext() {
+                return Math.min(remaining, size) > 0;
+            }
+
+            @Override
+            public FanOutQueue.Receiver next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                remaining = Math.min(remaining, size) - 1;
+                return Objects.requireNonNull(subscribers[remaining]).state;
+            }
+        };
+    }
+
+    /** Delivers an event to all subscribers at once. */
     void deliver(EncodedEvent event, Publication publication) {
+        boolean hasQueuedEvents = !loopState.fanOuts().isEmpty();
         for (int i = size - 1; i >= 0; i--) {
             Subscriber subscriber = subscribers[i];
             if (subscriber == null) {
                 continue;
             }
-            if (event.matchesShard(subscriber.shardKey) && isEligible(subscriber, publication)) {
-                EncodedEvent delivered =
-                        subscriber.isRelay
-                                ? RelayedEvent.of(subscriber.session, event, publication)
-                                : event;
-                subscriber
-                        .session
-                        .queue()
-                        .deliver(delivered, publication.publisher(), publication.trace);
-            } else {
-                publication.trace.step(
-                        TraceStep.Kind.DROPPED, subscriber.session, EXCLUDED, Payload.EMPTY);
+            if (hasQueuedEvents) {
+                subscriber.session.queue().catchUp();
             }
+            deliver(event, publication, subscriber);
+        }
+    }
+
+    /** Delivers an event to a subscriber that has caught up, if its shard key and filter match. */
+    static void deliver(EncodedEvent event, Publication publication, Subscriber subscriber) {
+        RouterSession session = subscriber.session;
+        if (event.matchesShard(subscriber.shardKey) && isEligible(subscriber, publication)) {
+            EncodedEvent delivered =
+                    subscriber.isRelay ? RelayedEvent.of(session, event, publication) : event;
+            session.queue().deliverNext(delivered, publication.publisher(), publication.trace);
+        } else {
+            publication.trace.step(TraceStep.Kind.DROPPED, session, EXCLUDED, Payload.EMPTY);
         }
     }
 

@@ -3,11 +3,13 @@ package io.patchbay.core.broker;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RemoteRealm;
+import io.patchbay.core.runtime.FanOutQueue;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Event;
@@ -25,6 +27,12 @@ import java.util.function.Consumer;
  * loop, except for {@link #isEligible}, which is thread-safe.
  */
 final class Publication implements Consumer<Subscription> {
+    /** An event for more subscribers of one subscription is delivered in batches. */
+    static final int MAX_INLINE_SUBSCRIBERS = 4 * IncrementalTaskQueue.BATCH_SIZE;
+
+    /** The estimated size of a queued event without its topic, options and payload. */
+    private static final int QUEUED_EVENT_BYTES = 512;
+
     final long id;
     private final FlowControlled publisher;
     final SubscriberFilter filter;
@@ -87,8 +95,12 @@ final class Publication implements Consumer<Subscription> {
             return;
         }
         hasLocalReceivers = true;
+        boolean isLarge = subscription.subscriberCount() > MAX_INLINE_SUBSCRIBERS;
         boolean isSameLoop =
-                !isQueued && targets.length == 1 && targets[0].loopState == publisher.loopState();
+                !isQueued
+                        && !isLarge
+                        && targets.length == 1
+                        && targets[0].loopState == publisher.loopState();
         Payload eventPayload = isSameLoop ? payload : detachedPayload();
         var message = new Event(subscription.id(), id, details(subscription.match()), eventPayload);
         String shardKey = resourceKey == null ? null : subscription.shardOf(resourceKey);
@@ -98,14 +110,29 @@ final class Publication implements Consumer<Subscription> {
                         + (isSameLoop || details.isEmpty()
                                 ? 0
                                 : (int) DecodeBudget.sizeOf(details.asMap()));
+        long heldBytes = isLarge ? heldBytes() : 0;
         for (PerLoopSubscribers target : targets) {
-            Runnable delivery = () -> target.deliver(event, this);
+            FanOutQueue queue = target.loopState.fanOuts();
+            Runnable delivery;
+            if (isLarge && queue.accepts(heldBytes)) {
+                var fanOut = new QueuedFanOut(subscription, target, event, this);
+                delivery = queue.submit(fanOut, (int) heldBytes, publisher);
+            } else {
+                delivery = () -> target.deliver(event, this);
+            }
             if (isQueued) {
                 target.loopState.enqueue(publisher, bytes, delivery);
             } else {
                 target.loopState.run(publisher, bytes, delivery);
             }
         }
+    }
+
+    private long heldBytes() {
+        return QUEUED_EVENT_BYTES
+                + 2L * topic.toString().length()
+                + DecodeBudget.sizeOf(options.asMap())
+                + payload.heapSize();
     }
 
     /** Sets the targets of {@link #forward}. The array is not modified. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A session's membership in a subscription. Confined to the session's event loop. */
 public final class Subscriber {
+    final BrokerSession state;
     final RouterSession session;
     final Subscription subscription;
     int index;
@@ -18,8 +19,9 @@ public final class Subscriber {
     /** The {@code nkey} option, or {@code null} if the subscriber receives all events. */
     @Nullable String shardKey;
 
-    Subscriber(RouterSession session, Subscription subscription) {
-        this.session = session;
+    Subscriber(BrokerSession state, Subscription subscription) {
+        this.state = state;
+        this.session = state.session();
         this.subscription = subscription;
     }
 

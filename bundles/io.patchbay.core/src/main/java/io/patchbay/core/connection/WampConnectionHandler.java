@@ -254,6 +254,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     /** Replies to the client's GOODBYE and leaves the connection open for another session. */
     private void onGoodbye(Uri reason) {
+        sendQueuedEvents();
         reportEnd(ClientFailure.Kind.GOODBYE, "the client sent GOODBYE with " + reason);
         output.send(new Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
         endSession();
@@ -481,6 +482,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     /** Ends the session and gives the client time to read its remaining messages. */
     private void beginShutdown(Uri reason, Dict details) {
+        sendQueuedEvents();
         String message = details.string("message", "");
         reportEnd(
                 "the router closed the session with "
@@ -518,6 +520,12 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         } finally {
             connection.close(reason);
             onClose.accept(this);
+        }
+    }
+
+    private void sendQueuedEvents() {
+        if (member != null) {
+            member.session().queue().catchUp();
         }
     }
 

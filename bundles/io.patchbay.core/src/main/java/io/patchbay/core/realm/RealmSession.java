@@ -10,7 +10,6 @@ import io.patchbay.core.broker.MissedEvents;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.PendingCall;
-import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.OutboundQueue;
@@ -61,7 +60,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
     public RealmSession(Realm realm, RouterSession session) {
         this.realm = realm;
         this.session = session;
-        this.brokerSession = new BrokerSession(session, new LongMap<>());
+        this.brokerSession = new BrokerSession(session);
         this.dealerSession = new DealerSession(session);
         this.requestQueue = new RequestQueue(session);
     }
@@ -83,6 +82,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
     public void join() {
         session.chargeSession();
         session.queue().setGapListener(this);
+        session.queue().setFanOutReceiver(brokerSession);
         realm.add(this);
         if (!session.isTrusted()) {
             session.counters().sessionsOpened.increment();

@@ -20,6 +20,11 @@ public final class LoopState {
                     16L << 20,
                     MemoryPolicy.LOOP_QUEUES.bytes() / Runtime.getRuntime().availableProcessors());
 
+    /**
+     * A small part of the backlog, because the events are also held in each serializer's format.
+     */
+    private static final long MAX_FAN_OUT_BYTES = MAX_BACKLOG_BYTES / 8;
+
     private static final int TASK_OVERHEAD_BYTES = 128;
 
     private final EventLoopExecutor loop;
@@ -27,6 +32,7 @@ public final class LoopState {
     private final MessageCounts counts = new MessageCounts();
     private final TimerWheel deadlines;
     private final IncrementalTaskQueue incrementalTasks;
+    private final FanOutQueue fanOuts = new FanOutQueue(this, MAX_FAN_OUT_BYTES);
     private final AtomicLong backlog = new AtomicLong();
     private final MemoryAccount excess =
             NodeMemory.SHARED.handOffs().openUnsheddable("an event loop's queue");
@@ -53,6 +59,10 @@ public final class LoopState {
     /** Returns the incremental task queue, which is confined to the event loop. */
     public IncrementalTaskQueue incrementalTasks() {
         return incrementalTasks;
+    }
+
+    public FanOutQueue fanOuts() {
+        return fanOuts;
     }
 
     MessageCounts counts() {

@@ -1,6 +1,7 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.runtime.FanOutQueue;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.Sender;
 import io.patchbay.spi.traffic.TraceStep;
@@ -101,6 +102,7 @@ public final class OutboundQueue {
     private @Nullable SlowConsumerHandler slowConsumer;
     private volatile boolean overloaded;
     private GapListener gapListener = missed -> {};
+    private FanOutQueue.@Nullable Receiver fanOutReceiver;
     private EventLoopExecutor.@Nullable Timer gapTimer;
 
     /** The events that were dropped since the last report. */
@@ -170,6 +172,7 @@ public final class OutboundQueue {
         if (!session.isOpen()) {
             return true;
         }
+        catchUp();
         boolean sent = output.send(message);
         if (isCongested(chargeQueued())) {
             slowConsumer().queued(message);
@@ -177,8 +180,27 @@ public final class OutboundQueue {
         return sent;
     }
 
-    /** Offers and sends an event, or drops and counts it. */
+    /** Makes the session take part in its event loop's {@link FanOutQueue}. */
+    public void setFanOutReceiver(FanOutQueue.Receiver receiver) {
+        fanOutReceiver = receiver;
+    }
+
+    /** Sends the session's events that still wait in the {@link FanOutQueue}. */
+    public void catchUp() {
+        FanOutQueue fanOuts = session.loopState().fanOuts();
+        if (!fanOuts.isEmpty() && fanOutReceiver != null) {
+            fanOuts.catchUp(fanOutReceiver);
+        }
+    }
+
+    /** Offers and sends an event after all earlier ones, or drops and counts it. */
     public void deliver(EncodedEvent event, FlowControlled publisher, RequestTrace trace) {
+        catchUp();
+        deliverNext(event, publisher, trace);
+    }
+
+    /** Like {@link #deliver}, for an event that no event in the {@link FanOutQueue} precedes. */
+    public void deliverNext(EncodedEvent event, FlowControlled publisher, RequestTrace trace) {
         if (!session.isOpen()) {
             return;
         }

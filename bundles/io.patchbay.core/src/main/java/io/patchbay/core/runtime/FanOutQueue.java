@@ -1,0 +1,178 @@
+package io.patchbay.core.runtime;
+
+import static io.patchbay.support.concurrent.IncrementalTaskQueue.BATCH_SIZE;
+
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The events with many subscribers that one event loop delivers in batches. Confined to that event
+ * loop unless noted otherwise.
+ *
+ * <p>A session {@linkplain #catchUp catches up} before it is sent any other message and before its
+ * subscriptions change. It therefore gets the same messages in the same order as if each event had
+ * reached all subscribers at once.
+ */
+public final class FanOutQueue {
+    /** Publishers are paused above this fraction of the limit, so that it is rarely reached. */
+    private static final int PAUSE_DIVISOR = 4;
+
+    /** A session's position in the queue. */
+    public abstract static class Receiver {
+        private long nextSequence;
+    }
+
+    /** One event for the subscribers of one subscription. */
+    public interface FanOut {
+        /**
+         * Returns the subscribers, as the same object for each event of the subscription. An
+         * iterator must return all that stay subscribed, and may return them more than once.
+         */
+        Iterable<Receiver> receivers();
+
+        /** Sends the event if the receiver is a subscriber. Must not throw. */
+        void deliverTo(Receiver receiver);
+    }
+
+    private static final class Entry {
+        final FanOut fanOut;
+        final int bytes;
+        final @Nullable FlowControlled pausedPublisher;
+        boolean isDelivered;
+
+        Entry(FanOut fanOut, int bytes, @Nullable FlowControlled pausedPublisher) {
+            this.fanOut = fanOut;
+            this.bytes = bytes;
+            this.pausedPublisher = pausedPublisher;
+        }
+    }
+
+    private final LoopState loopState;
+    private final long maxBytes;
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** Includes the events that are on their way to this event loop. */
+    private final AtomicLong submittedBytes = new AtomicLong();
+
+    private long queuedBytes;
+    private long firstSequence;
+    private boolean isScheduled;
+
+    /**
+     * An in-process subscriber may publish while it catches up; its entries must stay till then.
+     */
+    private int catchUpDepth;
+
+    /** Visits the receivers of the first entry. */
+    private @Nullable Iterator<Receiver> sweep;
+
+    /** The number of entries when the sweep started, all of which it delivers to its receivers. */
+    private int sweptEntries;
+
+    FanOutQueue(LoopState loopState, long maxBytes) {
+        this.loopState = loopState;
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns whether an event that holds that many bytes may be submitted. Thread-safe. */
+    public boolean accepts(long bytes) {
+        return bytes <= maxBytes;
+    }
+
+    /**
+     * Applies back-pressure to the publisher, on whose event loop this must be called.
+     *
+     * @return the task that queues the event, to be run on this queue's event loop
+     */
+    public Runnable submit(FanOut fanOut, int bytes, FlowControlled publisher) {
+        boolean pauses = submittedBytes.addAndGet(bytes) > maxBytes / PAUSE_DIVISOR;
+        if (pauses) {
+            publisher.pause();
+        }
+        var entry = new Entry(fanOut, bytes, pauses ? publisher : null);
+        return () -> add(entry);
+    }
+
+    private void add(Entry entry) {
+        entries.add(entry);
+        queuedBytes += entry.bytes;
+        // Some publishers cannot be paused, and the limit on memory takes precedence over latency.
+        while (queuedBytes > maxBytes && catchUpDepth == 0) {
+            advance();
+        }
+        if (!isScheduled) {
+            isScheduled = true;
+            loopState.incrementalTasks().add(this::step);
+        }
+    }
+
+    /** See {@link IncrementalTaskQueue#add}. */
+    private boolean step() {
+        int work = 0;
+        while (work < BATCH_SIZE && !entries.isEmpty()) {
+            work += Math.max(1, advance());
+        }
+        isScheduled = !entries.isEmpty();
+        return isScheduled;
+    }
+
+    /**
+     * Serves the next receiver of the first entry, or removes that entry. A receiver gets all its
+     * events together, so that they take one write. Returns the number of events examined.
+     */
+    private int advance() {
+        Entry first = entries.getFirst();
+        if (!first.isDelivered) {
+            if (sweep == null) {
+                sweep = first.fanOut.receivers().iterator();
+                sweptEntries = entries.size();
+            }
+            if (sweep.hasNext()) {
+                return catchUp(sweep.next());
+            }
+            sweep = null;
+            for (Entry entry : entries.subList(0, sweptEntries)) {
+                entry.isDelivered |= entry.fanOut.receivers() == first.fanOut.receivers();
+            }
+        }
+        removeFirst();
+        return 0;
+    }
+
+    private void removeFirst() {
+        Entry first = entries.removeFirst();
+        firstSequence++;
+        queuedBytes -= first.bytes;
+        submittedBytes.addAndGet(-first.bytes);
+        if (first.pausedPublisher != null) {
+            first.pausedPublisher.resumeLater();
+        }
+    }
+
+    public boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /** Sends a receiver its queued events, and returns the number of events examined. */
+    public int catchUp(Receiver receiver) {
+        int count = 0;
+        catchUpDepth++;
+        for (int index = indexOf(receiver); index < entries.size(); index = indexOf(receiver)) {
+            receiver.nextSequence = firstSequence + index + 1;
+            entries.get(index).fanOut.deliverTo(receiver);
+            count++;
+        }
+        catchUpDepth--;
+        return count;
+    }
+
+    private int indexOf(Receiver receiver) {
+        return (int) Math.max(0, receiver.nextSequence - firstSequence);
+    }
+}
