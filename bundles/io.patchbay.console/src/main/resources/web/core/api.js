@@ -26,7 +26,7 @@ export function path(strings, ...values) {
   return String.raw({ raw: strings }, ...values.map(encodeURIComponent));
 }
 
-/** Returns the authid, the CSRF token and a tenant's realm, or null if the user is not logged in. */
+/** Returns the authid, the realm and the CSRF token, or null if the user is not logged in. */
 export function currentLogin() {
   const login = JSON.parse(localStorage.getItem(LOGIN_KEY));
   return login?.expires_at > Date.now() / 1000 ? login : null;
@@ -34,7 +34,8 @@ export function currentLogin() {
 
 /** Returns the realm to which the user is confined, or undefined for a user of the master realm. */
 export function tenantRealm() {
-  return currentLogin()?.realm;
+  const realm = currentLogin()?.realm;
+  return realm === MASTER_REALM ? undefined : realm;
 }
 
 function realmHeader(realm) {
@@ -110,16 +111,15 @@ export function getPublic(target) {
   return send('GET', target, { timeoutMs: 10_000 });
 }
 
-/** @param realmName the realm of a tenant's administrator, or empty for the master realm */
-export async function logIn(username, password, realmName) {
-  const realm = ['', 'master', MASTER_REALM].includes(realmName) ? undefined : realmName;
+/** @param realm the realm of a tenant's administrator, or empty for the master realm */
+export async function logIn(username, password, realm) {
   const bytes = new TextEncoder().encode(`${username}:${password}`);
   const headers = {
     authorization: `Basic ${btoa(String.fromCharCode(...bytes))}`,
     'x-csrf-token': 'none',
     ...realmHeader(realm),
   };
-  setLogin({ ...parse(await send('POST', '/login', { headers })), realm });
+  setLogin(parse(await send('POST', '/login', { headers })));
 }
 
 /** Logs out. Without the token the cookie is useless, even if the revocation fails. */

@@ -1,6 +1,7 @@
 package io.patchbay.migration;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.spi.realm.RealmDirectory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ import java.util.TreeSet;
 
 /** Translates a {@code bondy.conf} and the realm, API and bridge files that it names. */
 final class BondyImporter {
-    private static final String MASTER_REALM = "com.leapsight.bondy";
+    private static final String MASTER_REALM = RealmDirectory.MASTER.toString();
     private static final List<String> DEFAULT_METHODS =
             List.of("anonymous", "password", "oauth2", "wampcra", "ticket");
     private static final List<String> TICKET_METHODS =
@@ -179,6 +180,11 @@ final class BondyImporter {
                 }
                 if (isStrict) {
                     realm.put("uri_rule", "strict");
+                }
+                if (RealmDirectory.isMasterAlias(declaration.getString("uri"))) {
+                    result.report(
+                            declaration,
+                            "This realm's name is reserved, so the router will reject it. Rename it and import again.");
                 }
                 if (declaration.getString("uri").equalsIgnoreCase(MASTER_REALM)) {
                     secureMasterRealm(declaration, realm);

@@ -145,7 +145,6 @@ public final class AdminClient {
         http.setRequestProperty("Accept", "application/json");
         connection
                 .find(Connection.ADMIN_REALM)
-                .map(Connection::realmUri)
                 .ifPresent(realm -> http.setRequestProperty("X-Patchbay-Realm", realm));
         authorization.ifPresent(value -> http.setRequestProperty("Authorization", value));
         http.setRequestProperty(

@@ -10,6 +10,7 @@ import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.Json;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -343,7 +344,7 @@ final class AdminRequest {
     private Map<String, String> placeholderValues(Invocation invocation, Connection connection) {
         var values = new HashMap<>(Map.of("realm", connection.realm()));
         placeholders.forEach((name, parameter) -> values.put(name, invocation.get(parameter)));
-        values.computeIfPresent("uri", (name, realm) -> Connection.realmUri(realm));
+        values.computeIfPresent("uri", (name, realm) -> RealmDirectory.resolveAlias(realm));
         return values;
     }
 

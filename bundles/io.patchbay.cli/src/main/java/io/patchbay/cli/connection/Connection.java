@@ -5,6 +5,7 @@ import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
+import io.patchbay.spi.realm.RealmDirectory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -163,13 +164,8 @@ public final class Connection {
 
     public String realm() {
         return (invocation.has(REALM) ? find(REALM) : find(ADMIN_REALM).or(() -> find(REALM)))
-                .map(Connection::realmUri)
+                .map(RealmDirectory::resolveAlias)
                 .orElseThrow();
-    }
-
-    /** Returns the URI of a realm that the user has named by its URI or as {@code master}. */
-    public static String realmUri(String name) {
-        return name.equals("master") ? "com.leapsight.bondy" : name;
     }
 
     public LocalInstance localInstance() {

@@ -140,6 +140,9 @@ public record RealmRecord(
                     "a URI of up to %d characters, such as \"com.example.realm\""
                             .formatted(MAX_URI_LENGTH));
         }
+        if (RealmDirectory.isMasterAlias(uri.toString())) {
+            throw reader.invalid("another URI, because this is the alias of " + MASTER);
+        }
         if (uri.toString().startsWith(MASTER + ".")) {
             throw reader.invalid("a URI that does not begin with the master realm's URI");
         }

@@ -119,6 +119,7 @@ class RealmAutoCreateLimiterTest {
             strings = {
                 "com.leapsight.bondy",
                 "com.leapsight.bondy.x",
+                "Master",
                 "COM.Leapsight.Bondy",
                 "bondy.x",
                 "com.bondy",

@@ -22,6 +22,16 @@ public interface RealmDirectory {
     /** The master realm, from which the other realms are managed. */
     Uri MASTER = Uri.of("com.leapsight.bondy");
 
+    /** Returns whether a name is the alias of the master realm, which no realm may have. */
+    static boolean isMasterAlias(String name) {
+        return name.equalsIgnoreCase("master");
+    }
+
+    /** Returns the URI of a realm that an operator has named by its URI or alias. */
+    static String resolveAlias(String name) {
+        return isMasterAlias(name) ? MASTER.toString() : name;
+    }
+
     /**
      * Adds a listener, which immediately receives a snapshot of all realms and then every change.
      */

@@ -271,7 +271,9 @@ public final class AdminApi implements HttpRoute {
             throw AdminApiException.invalid(
                     "header '" + REALM_HEADER + "' is specified more than once");
         }
-        return named.isEmpty() ? RealmDirectory.MASTER : Uri.of(named.getFirst());
+        return named.isEmpty()
+                ? RealmDirectory.MASTER
+                : Uri.of(RealmDirectory.resolveAlias(named.getFirst()));
     }
 
     static HttpResponse response(AdminRoute route, HttpRequest request, Payload result) {

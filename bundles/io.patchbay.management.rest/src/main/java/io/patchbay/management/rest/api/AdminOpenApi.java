@@ -31,7 +31,7 @@ final class AdminOpenApi {
                     .required(STRING, "message");
     private static final Schema LOGIN =
             Schema.object("Login")
-                    .required(STRING, "authid", "csrf_token")
+                    .required(STRING, "authid", "realm", "csrf_token")
                     .required(INTEGER, "expires_at");
     private static final Schema CALL =
             Schema.object("Call")

@@ -69,14 +69,13 @@ final class BrowserLogin {
                         false,
                         "device_id",
                         "browser-" + RandomSecrets.base64Url(DEVICE_ID_BYTES));
-        String authid = session.identity().authid();
         return call(session, "bondy.ticket.issue", Payload.of(List.of(), keywords))
                 .thenApply(result -> Dict.copyOf((Map<?, ?>) result.args().getFirst()))
                 .thenApply(
                         issued ->
                                 loginResponse(
                                         request,
-                                        authid,
+                                        session,
                                         issued.string("ticket", ""),
                                         issued.integer("expires_at", 0),
                                         LIFETIME))
@@ -84,12 +83,12 @@ final class BrowserLogin {
                 .exceptionallyCompose(
                         failure ->
                                 session.realm().equals(RealmDirectory.MASTER)
-                                        ? logInTemporarily(request, authid, failure)
+                                        ? logInTemporarily(request, session, failure)
                                         : CompletableFuture.failedStage(failure));
     }
 
     private CompletionStage<HttpResponse> logInTemporarily(
-            HttpRequest request, String authid, Throwable failure) {
+            HttpRequest request, LocalSession session, Throwable failure) {
         boolean isUnavailable =
                 WampException.unwrap(failure) instanceof WampException e
                         && e.error().equals(WampError.UNAVAILABLE);
@@ -103,20 +102,29 @@ final class BrowserLogin {
         return CompletableFuture.completedStage(
                 loginResponse(
                         request,
-                        authid,
+                        session,
                         login.token(),
                         login.expiry().getEpochSecond(),
                         TemporaryLogins.LIFETIME));
     }
 
     private static HttpResponse loginResponse(
-            HttpRequest request, String authid, String ticket, long expiresAt, Duration lifetime) {
+            HttpRequest request,
+            LocalSession session,
+            String ticket,
+            long expiresAt,
+            Duration lifetime) {
         int split = ticket.lastIndexOf('.');
         Map<String, Object> body =
                 Map.of(
-                        "authid", authid,
-                        "csrf_token", ticket.substring(0, split),
-                        "expires_at", expiresAt);
+                        "authid",
+                        session.identity().authid(),
+                        "realm",
+                        session.realm().toString(),
+                        "csrf_token",
+                        ticket.substring(0, split),
+                        "expires_at",
+                        expiresAt);
         return JsonResponse.of(200, body)
                 .withHeader("cache-control", "no-store")
                 .withHeader("set-cookie", cookie(request, ticket.substring(split + 1), lifetime));
