@@ -3,9 +3,11 @@ package plugin_package;
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 
 import org.osgi.service.component.annotations.Component;
 
@@ -15,35 +17,17 @@ import java.nio.file.Path;
 @Component(property = BridgeConnector.NAME + "=plugin-name")
 public final class PluginNameConnector implements BridgeConnector {
     @Override
-    public void validateSettings(ConfigReader settings) {
-        readDirectory(settings);
+    public SettingTypes settingTypes() {
+        return new SettingTypes(
+                PluginNameSettings.class,
+                SettingTypes.None.class,
+                PluginNameSettings.SourceOptions.class);
     }
 
     @Override
-    public void validateSinkOptions(ConfigReader options) {
-        // The sink has no options. The router rejects every key that is not read.
-    }
-
-    @Override
-    public void validateSourceOptions(ConfigReader options) {
-        readTopic(options);
-    }
-
-    @Override
-    public BrokerConnection open(String name, ConfigReader settings) {
-        return new SpoolConnection(readDirectory(settings));
-    }
-
-    private static Path readDirectory(ConfigReader settings) {
-        return settings.getPath("directory")
-                .filter(Path::isAbsolute)
-                .orElseThrow(() -> settings.invalid("directory", "an absolute path"));
-    }
-
-    private static String readTopic(ConfigReader options) {
-        return options.findString("topic")
-                .filter(SpoolFile::isValidTopic)
-                .orElseThrow(() -> options.invalid("topic", "a directory name"));
+    public BrokerConnection open(String name, ConfigReader reader) {
+        var settings = SettingsBinder.bind(PluginNameSettings.class, reader);
+        return new SpoolConnection(settings.directory());
     }
 
     private record SpoolConnection(Path directory) implements BrokerConnection {
@@ -58,7 +42,8 @@ public final class PluginNameConnector implements BridgeConnector {
             if (shard > 0) {
                 throw options.error("cannot be consumed by more than one shard");
             }
-            return new SpoolSource(directory, readTopic(options), handler);
+            var from = SettingsBinder.bind(PluginNameSettings.SourceOptions.class, options);
+            return new SpoolSource(directory, from.topic(), handler);
         }
 
         @Override

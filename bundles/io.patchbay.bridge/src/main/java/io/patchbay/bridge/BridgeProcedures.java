@@ -139,6 +139,12 @@ final class BridgeProcedures {
         Parameter mapping = required(MAPPING, MAPPING_SPEC);
         Parameter ids = optional("ids", anyOf(INTEGER, INTEGER.list()));
         return List.of(
+                onMaster(
+                                "bridge.connector.list",
+                                "List the connectors of this node with their settings")
+                        .returns(ConnectorView.SCHEMA.list())
+                        .route("GET /bridge_connectors")
+                        .handledBy(onWorker(call -> result(describeConnectors()))),
                 onMaster("bridge.link.add", "Add a broker link", link)
                         .returns(LINK_DETAILS)
                         .route("POST /bridge_links", 201)
@@ -241,6 +247,12 @@ final class BridgeProcedures {
     private ManagementProcedure.Handler onWorker(ManagementProcedure.Handler handler) {
         return call ->
                 CompletableFuture.completedFuture(call).thenComposeAsync(handler::handle, worker);
+    }
+
+    private List<Map<String, Object>> describeConnectors() {
+        return bridges.settingTypes().entrySet().stream()
+                .map(connector -> ConnectorView.of(connector.getKey(), connector.getValue()))
+                .toList();
     }
 
     private CompletionStage<Payload> addLink(ManagementCall call) {

@@ -1,6 +1,7 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.TemplateContext;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
@@ -110,7 +112,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         var validator = new ConnectorExecutor(name, connector, connectorTimeout.get());
         validators.put(guarded, validator);
         validator
-                .querySecretSettings(guarded::secretSettings)
+                .querySecretSettings(() -> guarded.settingTypes().secretNames())
                 .ifPresent(names -> secretSettings.put(guarded, names));
         synchronized (connectors) {
             connectors.add(connector, properties, added -> name);
@@ -547,6 +549,24 @@ final class LinkAndMappingManager implements AutoCloseable {
         return Optional.ofNullable(connectors.get(connector)).map(secretSettings::get);
     }
 
+    /** Returns the records of each connector by its name, except for those that do not answer. */
+    Map<String, SettingTypes> settingTypes() {
+        var types = new TreeMap<String, SettingTypes>();
+        for (String name : connectors.asMap().keySet()) {
+            BridgeConnector connector = connectors.get(name);
+            ConnectorExecutor executor = connector == null ? null : validators.get(connector);
+            if (connector != null && executor != null) {
+                try {
+                    types.put(name, executor.query("settingTypes", connector::settingTypes));
+                } catch (RuntimeException e) {
+                    LOG.warn(
+                            "Failed to get the settings of connector {}: {}", name, e.getMessage());
+                }
+            }
+        }
+        return types;
+    }
+
     /** Runs a validation, unless the connector is absent, hangs or fails unexpectedly. */
     void validate(String name, SecretFilter secrets, Consumer<BridgeConnector> validation) {
         BridgeConnector connector = connectors.get(name);
@@ -602,7 +622,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         validate(
                 link.connector(),
                 secretFilter(link, resolved),
-                it -> it.validateSettings(settings));
+                it -> SpecValidator.validateSettings(it, settings));
     }
 
     /** Returns the filter for the errors of a link. */

@@ -3,6 +3,7 @@ package io.patchbay.bridge;
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.bridge.config.LinkSecretResolver;
 import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.LinkSpec;
@@ -43,7 +44,12 @@ record SpecValidator(
         Map<String, Object> resolved = secretResolver.resolveAvailable(link.settings());
         ConfigReader settings = ConfigReader.of("link " + link.name(), resolved);
         ignoreMissingSecrets(
-                resolved, () -> check(link, settings, BridgeConnector::validateSettings));
+                resolved, () -> check(link, settings, SpecValidator::validateSettings));
+    }
+
+    static void validateSettings(BridgeConnector connector, ConfigReader settings) {
+        SettingsBinder.bind(connector.settingTypes().link(), settings);
+        connector.validateSettings(settings);
     }
 
     /** Runs a check, and ignores an error in a setting whose secret is not available yet. */
@@ -157,22 +163,19 @@ record SpecValidator(
                 mapping.reader("", mapping.json()).getSection("dead_letters").get("topic");
         boolean isInbound = mapping.from() != null;
         ConfigReader options = isInbound ? mapping.sourceOptions() : sinkOptions(mapping, action);
-        check(
-                link,
-                options,
-                isInbound
-                        ? BridgeConnector::validateSourceOptions
-                        : BridgeConnector::validateSinkOptions);
         Consumer<BridgeConnector> validation =
                 connector -> {
                     findConstant(deadLetterTopic).ifPresent(connector::validateTopic);
                     if (isInbound) {
+                        SettingsBinder.bind(connector.settingTypes().source(), options);
                         connector.validateSource(
                                 settings, options, mapping.shards(), action.has("reply"));
                     } else {
+                        SettingsBinder.bind(connector.settingTypes().sink(), options);
                         findConstant(action.get("topic")).ifPresent(connector::validateTopic);
                         connector.validateSink(settings, options);
                     }
+                    options.rejectUnknownKeys();
                 };
         check(link, validation);
     }

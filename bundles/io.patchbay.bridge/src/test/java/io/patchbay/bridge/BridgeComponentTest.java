@@ -8,7 +8,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Setting;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
@@ -32,7 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 
 class BridgeComponentTest {
     @TempDir Path base;
@@ -59,15 +61,13 @@ class BridgeComponentTest {
     }
 
     private static final class UrlConnector implements BridgeConnector {
-        @Override
-        public Set<String> secretSettings() {
-            return Set.of("pin");
-        }
+        record Link(
+                @Setting(key = "url") Optional<String> url,
+                @Setting(key = "pin", secret = true) Optional<String> pin) {}
 
         @Override
-        public void validateSettings(ConfigReader settings) {
-            settings.findString("url");
-            settings.findString("pin");
+        public SettingTypes settingTypes() {
+            return new SettingTypes(Link.class, SettingTypes.Any.class, SettingTypes.Any.class);
         }
 
         @Override

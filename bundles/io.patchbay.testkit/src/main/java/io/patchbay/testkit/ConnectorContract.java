@@ -11,9 +11,11 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.AfterEach;
@@ -208,6 +210,25 @@ public abstract class ConnectorContract {
         }
     }
 
+    private void validate(ConfigReader settings) {
+        SettingsBinder.bind(connector().settingTypes().link(), settings);
+        connector().validateSettings(settings);
+    }
+
+    @Test
+    void describesEverySetting() {
+        SettingTypes types = connector().settingTypes();
+
+        for (Class<?> type : List.of(types.link(), types.sink(), types.source())) {
+            assertThat(SettingsBinder.keys(type))
+                    .allSatisfy(
+                            key ->
+                                    assertThat(key.description())
+                                            .as(key.setting().key())
+                                            .matches("(?s)\\S.*"));
+        }
+    }
+
     @Test
     void readsExactlyTheKnownSettings() throws Exception {
         var settings = new HashMap<>(settings());
@@ -215,16 +236,18 @@ public abstract class ConnectorContract {
         ConfigReader validated = ConfigReader.of(settings);
         ConfigReader opened = ConfigReader.of(settings);
 
-        connector().validateSettings(validated);
+        validate(validated);
         connector().open(uniqueName(), opened).close();
 
-        assertThat(validated.unusedKeys()).as("validateSettings").containsExactly("/misspelled");
+        assertThat(validated.unusedKeys())
+                .as("the record of the link")
+                .containsExactly("/misspelled");
         assertThat(opened.unusedKeys()).as("open").containsExactly("/misspelled");
     }
 
     @Test
     void rejectsInvalidSettings() {
-        assertThatThrownBy(() -> connector().validateSettings(ConfigReader.of(invalidSettings())))
+        assertThatThrownBy(() -> validate(ConfigReader.of(invalidSettings())))
                 .isInstanceOf(ConfigException.class);
         assertThatThrownBy(() -> open(invalidSettings())).isInstanceOf(ConfigException.class);
     }

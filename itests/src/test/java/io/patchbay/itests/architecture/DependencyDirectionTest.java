@@ -209,7 +209,7 @@ class DependencyDirectionTest {
                             "io.patchbay.itests..")
                     .and()
                     .haveNameNotMatching(
-                            ".*\\.(PathVariants\\$Rewrite|SecretFilter|ConsumerSettings|YamlLoader\\$.*)")
+                            ".*\\.(PathVariants\\$Rewrite|SecretFilter|kafka\\.SourceOptions|YamlLoader\\$.*)")
                     .should()
                     .callMethodWhere(
                             DescribedPredicate.describe(

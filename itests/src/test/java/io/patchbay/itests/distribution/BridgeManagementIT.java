@@ -256,6 +256,16 @@ class BridgeManagementIT {
     }
 
     @Test
+    @Exercises("bondy.bridge.connector.list")
+    void describesSettingsOfConnectors() throws Exception {
+        try (Caller admin = router.admin()) {
+            assertThat(admin.result("bondy.bridge.connector.list"))
+                    .asString()
+                    .contains("name=http", "key=url", "key=oauth.client_secret", "default=POST");
+        }
+    }
+
+    @Test
     @Exercises("bondy.bridge.link.test")
     void testsLinkWithoutStoringIt() throws Exception {
         String test = "bondy.bridge.link.test";

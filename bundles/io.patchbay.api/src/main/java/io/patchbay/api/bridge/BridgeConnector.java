@@ -41,9 +41,16 @@ import java.util.concurrent.TimeUnit;
  * <pre>{@code
  * @Component(property = BridgeConnector.NAME + "=acme")
  * public final class AcmeConnector implements BridgeConnector {
+ *     record Link(@Setting(key = "url") @Description("Address of the broker.") URI url) {}
+ *
+ *     @Override
+ *     public SettingTypes settingTypes() {
+ *         return new SettingTypes(Link.class, SettingTypes.None.class, SettingTypes.None.class);
+ *     }
+ *
  *     @Override
  *     public BrokerConnection open(String name, ConfigReader settings) {
- *         var client = new AcmeClient(settings.getString("url"));
+ *         var client = new AcmeClient(SettingsBinder.bind(Link.class, settings).url());
  *         return new BrokerConnection() {
  *             @Override
  *             public Sink sink(String mapping, ConfigReader options) {
@@ -75,8 +82,9 @@ public interface BridgeConnector {
      * the background reports its state through {@link BrokerConnection#currentError}.
      *
      * @param name the link name, unique in the cluster and suitable for client IDs and logs
-     * @param settings the link configuration; keys that have not been read when this method returns
-     *     are unknown, which is an error unless the link comes from the store
+     * @param settings the link configuration, to be bound to its {@linkplain #settingTypes record};
+     *     keys that have not been read when this method returns are unknown, which is an error
+     *     unless the link comes from the store
      * @throws ConfigException if a setting is invalid; the link stays closed until it is
      *     reconfigured
      * @throws Exception on a transient failure; the bridge retries with backoff
@@ -111,42 +119,26 @@ public interface BridgeConnector {
     }
 
     /**
-     * Returns the names of the settings whose values are secret. A name matches a key at any depth,
-     * and covers everything under that key. The bridge redacts these values in listings and removes
-     * them from the errors that the connector reports. It does the same for passwords in URLs and
-     * for keys that look sensitive, such as {@code password}. The result must be constant.
+     * Returns the records of the settings and options. The result must be constant. The default
+     * accepts all keys.
      */
-    default Set<String> secretSettings() {
-        return Set.of();
+    default SettingTypes settingTypes() {
+        return new SettingTypes(
+                SettingTypes.Any.class, SettingTypes.Any.class, SettingTypes.Any.class);
     }
 
     /**
-     * Reads link settings as {@link #open} does, without connecting, so that an invalid change is
-     * rejected before it replaces a working link. Keys that remain unread are rejected as unknown.
-     * Called from any thread; may read local files. The default accepts everything.
+     * Checks what the {@linkplain SettingTypes#link record} of a link cannot, without connecting,
+     * so that an invalid change is rejected before it replaces a working link. Keys that neither
+     * reads are rejected as unknown. Called from any thread; may read local files.
      *
      * @throws ConfigException if a setting is invalid
      */
-    default void validateSettings(ConfigReader settings) {
-        settings.asMap();
-    }
+    default void validateSettings(ConfigReader settings) {}
 
     /**
-     * Like {@link #validateSettings}, for the options of a sink. An option that is a template
-     * appears as absent. Must not block.
-     */
-    default void validateSinkOptions(ConfigReader options) {
-        options.asMap();
-    }
-
-    /** Like {@link #validateSettings}, for the options of a source. Must not block. */
-    default void validateSourceOptions(ConfigReader options) {
-        options.asMap();
-    }
-
-    /**
-     * Checks an outbound mapping against its link, after {@link #validateSinkOptions}. Must not
-     * block. The default accepts everything.
+     * Like {@link #validateSettings}, but checks the options of an outbound mapping against its
+     * link. Must not block.
      *
      * @param settings the link settings
      * @throws ConfigException if the link does not support the options

@@ -46,7 +46,7 @@ public interface ConverterFactory {
      */
     Converter create(ConfigReader settings, Usage usage);
 
-    /** Like {@link BridgeConnector#secretSettings}, for the settings of a converter. */
+    /** Like {@link SettingTypes#secretNames}, for the settings of a converter. Must be constant. */
     default Set<String> secretSettings() {
         return Set.of();
     }

@@ -1,5 +1,7 @@
 package io.patchbay.api.config;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
@@ -9,11 +11,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Creates a {@linkplain SettingsFile settings record} from the properties of a Declarative Services
- * component. Thread-safe, and may block on file I/O.
+ * component, or from a JSON document. Thread-safe, and may block on file I/O.
  *
  * <pre>{@code
  * @SettingsFile(pid = "com.example.cache")
@@ -28,6 +31,15 @@ import java.util.stream.Stream;
  * the error and keeps its previous settings.
  */
 public final class SettingsBinder {
+    /** Reflection is slow, and connectors bind the options of single records. */
+    private static final ClassValue<List<Part>> PARTS =
+            new ClassValue<>() {
+                @Override
+                protected List<Part> computeValue(Class<?> type) {
+                    return Stream.of(type.getRecordComponents()).map(Part::of).toList();
+                }
+            };
+
     private final ConfigReader file;
     private final Map<String, String> defaults;
     private final Path base;
@@ -63,20 +75,32 @@ public final class SettingsBinder {
     /** Like {@link #bind(Class, Map, Path)}, for any record of settings and a named source. */
     public static <T extends Record> T bind(
             Class<T> type, String source, Map<String, ?> properties, Path base) {
-        return new SettingsBinder(type, source, properties, base).construct(type);
+        var binder = new SettingsBinder(type, source, properties, base);
+        return construct(type, binder::read, binder::invalid);
+    }
+
+    /**
+     * Reads the settings from an object of a JSON document. Does not block.
+     *
+     * <p>The dots of a key separate nested objects, and a list may be an array. A duration without
+     * a unit is in milliseconds, and a size in bytes. Paths are not resolved. The keys are marked
+     * as known, but {@linkplain ConfigReader#rejectUnknownKeys() unknown ones} are left to the
+     * owner of the document.
+     *
+     * @throws ConfigException if a value is invalid; its path is the JSON pointer of the value
+     */
+    public static <T extends Record> T bind(Class<T> type, ConfigReader document) {
+        return construct(
+                type,
+                key -> key.readFromDocument(document),
+                violation -> invalid(violation, keys(type), document));
     }
 
     /** Returns the settings of a record and of its nested records, in the order of declaration. */
     public static List<SettingKey> keys(Class<?> type) {
         var keys = new ArrayList<SettingKey>();
-        for (RecordComponent component : type.getRecordComponents()) {
-            if (component.isAnnotationPresent(Setting.class)) {
-                keys.add(new SettingKey(component));
-            } else if (component.getType().isRecord()) {
-                keys.addAll(keys(component.getType()));
-            } else {
-                throw new IllegalArgumentException(type + ": " + component + " lacks @Setting");
-            }
+        for (Part part : PARTS.get(type)) {
+            keys.addAll(part.key == null ? keys(part.type) : List.of(part.key));
         }
         return keys;
     }
@@ -100,22 +124,52 @@ public final class SettingsBinder {
      */
     public static void require(boolean isValid, String key, String expected) {
         if (!isValid) {
-            throw new ConstraintException(key, expected);
+            throw new ConstraintException(key, expected, false);
         }
     }
 
-    private <T> T construct(Class<T> type) {
-        List<RecordComponent> components = List.of(type.getRecordComponents());
-        Object[] values = components.stream().map(this::read).toArray();
-        Stream<Class<?>> types = components.stream().map(RecordComponent::getType);
+    /** Like {@link #require}, but the error omits the value, which may contain credentials. */
+    public static void requireSecret(boolean isValid, String key, String expected) {
+        if (!isValid) {
+            throw new ConstraintException(key, expected, true);
+        }
+    }
+
+    /** A component of a record, which is a record of further settings if it has no key. */
+    private record Part(Class<?> type, @Nullable SettingKey key) {
+        static Part of(RecordComponent component) {
+            if (component.isAnnotationPresent(Setting.class)) {
+                return new Part(component.getType(), new SettingKey(component));
+            } else if (component.getType().isRecord()) {
+                return new Part(component.getType(), null);
+            }
+            throw new IllegalArgumentException(
+                    component.getDeclaringRecord() + ": " + component + " lacks @Setting");
+        }
+    }
+
+    private static <T> T construct(
+            Class<T> type,
+            Function<SettingKey, Object> read,
+            Function<ConstraintException, ConfigException> explain) {
+        List<Part> parts = PARTS.get(type);
+        Object[] values =
+                parts.stream()
+                        .map(
+                                it ->
+                                        it.key == null
+                                                ? construct(it.type, read, explain)
+                                                : read.apply(it.key))
+                        .toArray();
         try {
             Constructor<T> constructor =
-                    type.getDeclaredConstructor(types.toArray(Class<?>[]::new));
+                    type.getDeclaredConstructor(
+                            parts.stream().map(Part::type).toArray(Class<?>[]::new));
             constructor.setAccessible(true);
             return constructor.newInstance(values);
         } catch (InvocationTargetException e) {
             throw switch (e.getCause()) {
-                case ConstraintException violation -> invalid(violation);
+                case ConstraintException violation -> explain.apply(violation);
                 case RuntimeException failure -> failure;
                 case LinkageError error -> throw error;
                 case null, default -> new IllegalStateException("cannot construct " + type, e);
@@ -125,11 +179,7 @@ public final class SettingsBinder {
         }
     }
 
-    private Object read(RecordComponent component) {
-        if (!component.isAnnotationPresent(Setting.class)) {
-            return construct(component.getType());
-        }
-        var key = new SettingKey(component);
+    private Object read(SettingKey key) {
         return key.isWildcard() ? undeclaredKeys(key.prefix()) : key.read(file, base);
     }
 
@@ -143,29 +193,45 @@ public final class SettingsBinder {
         return Collections.unmodifiableMap(values);
     }
 
-    /** Omits the values of wildcard keys and of URLs with a user, which are often credentials. */
     private ConfigException invalid(ConstraintException violation) {
-        ConfigReader value = file.get(violation.path());
-        return defaults.containsKey(violation.path())
-                        && !String.valueOf(value.value()).contains("@")
-                ? value.invalid(violation.expected)
-                : value.invalidSecret(violation.expected);
+        return violation.at(file.get(violation.path()), defaults.containsKey(violation.path()));
+    }
+
+    private static ConfigException invalid(
+            ConstraintException violation, List<SettingKey> keys, ConfigReader document) {
+        String path = violation.path();
+        for (SettingKey key : keys) {
+            if (key.setting().key().equals(path)) {
+                String name = path.substring(path.lastIndexOf('.') + 1);
+                return violation.at(key.parentIn(document).get(name), !key.setting().secret());
+            } else if (key.isWildcard() && path.startsWith(key.prefix())) {
+                String name = path.substring(key.prefix().length());
+                return violation.at(key.parentIn(document).get(name), false);
+            }
+        }
+        return violation.at(document.get(path), false);
     }
 
     /** Thrown by {@link #require}. Its path is the key. */
-    public static final class ConstraintException extends ConfigException {
+    private static final class ConstraintException extends ConfigException {
         private static final long serialVersionUID = 1;
 
         private final String expected;
+        private final boolean isSecret;
 
-        ConstraintException(String key, String expected) {
+        ConstraintException(String key, String expected, boolean isSecret) {
             super(key + ": expected " + expected, key, false);
             this.expected = expected;
+            this.isSecret = isSecret;
         }
 
-        /** Returns the description of the valid values. */
-        public String expected() {
-            return expected;
+        /**
+         * Omits the values of wildcard keys and of URLs with a user, which are often credentials.
+         */
+        private ConfigException at(ConfigReader value, boolean isPlainSetting) {
+            return isPlainSetting && !isSecret && !String.valueOf(value.value()).contains("@")
+                    ? value.invalid(expected)
+                    : value.invalidSecret(expected);
         }
     }
 }

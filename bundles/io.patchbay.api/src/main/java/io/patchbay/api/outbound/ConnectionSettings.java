@@ -1,6 +1,7 @@
 package io.patchbay.api.outbound;
 
 import static io.patchbay.api.config.SettingsBinder.require;
+import static io.patchbay.api.config.SettingsBinder.requireSecret;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -36,7 +37,7 @@ public record ConnectionSettings(
                 Optional<Path> certificateFile,
         @Setting(key = KEY_FILE) @Description("PEM file of the client certificate's private key.")
                 Optional<Path> keyFile,
-        @Setting(key = "headers.*")
+        @Setting(key = "headers.*", secret = true)
                 @Description("Headers of every request, such as `Bearer $[secret:token]`.")
                 Map<String, String> headers,
         OAuth oauth,
@@ -74,7 +75,6 @@ public record ConnectionSettings(
 
     private static final String REFERENCE = "$[";
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration MAX_TIMEOUT = Duration.ofDays(24);
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
     private static final Pattern HEADER_VALUE = Pattern.compile("[\\t -~]*");
     private static final Pattern CONNECTION_HEADER =
@@ -92,7 +92,7 @@ public record ConnectionSettings(
                     Optional<String> tokenUrl,
             @Setting(key = "oauth.client_id") @Description("Client ID at the token endpoint.")
                     Optional<String> clientId,
-            @Setting(key = "oauth.client_secret")
+            @Setting(key = "oauth.client_secret", secret = true)
                     @Description("Client secret. If empty, the client certificate authenticates.")
                     Optional<String> clientSecret,
             @Setting(key = "oauth.scope") @Description("Space-separated scopes of the token.")
@@ -103,7 +103,7 @@ public record ConnectionSettings(
             boolean isUsed =
                     List.of(tokenUrl, clientId, clientSecret, scope, audience).stream()
                             .anyMatch(Optional::isPresent);
-            require(
+            requireSecret(
                     !isUsed || tokenUrl.filter(OAuth::isTokenUrl).isPresent(),
                     "oauth.token_url",
                     "an http:// or https:// URL without credentials");
@@ -151,7 +151,7 @@ public record ConnectionSettings(
                     key,
                     "either this header or oauth");
         }
-        require(
+        requireSecret(
                 proxy.stream().allMatch(ConnectionSettings::isProxyUrl),
                 PROXY,
                 "a URL such as http://proxy.example.com:3128");
@@ -167,41 +167,7 @@ public record ConnectionSettings(
      * @throws ConfigException if a value is invalid
      */
     public static ConnectionSettings read(ConfigReader settings) {
-        ConfigReader oauth = settings.getSection(OAUTH);
-        ConfigReader section = settings.getSection(HEADERS);
-        var headers = new TreeMap<String, String>();
-        section.asMap().keySet().forEach(name -> headers.put(name, section.getString(name)));
-        try {
-            return new ConnectionSettings(
-                    settings.getPath(CA_FILE),
-                    settings.getPath(CERTIFICATE_FILE),
-                    settings.getPath(KEY_FILE),
-                    headers,
-                    new OAuth(
-                            oauth.findString("token_url"),
-                            oauth.findString("client_id"),
-                            oauth.findString("client_secret"),
-                            oauth.findString("scope"),
-                            oauth.findString("audience")),
-                    settings.findString(PROXY),
-                    readTimeout(settings, CONNECT_TIMEOUT).orElse(Duration.ofSeconds(5)),
-                    readTimeout(settings, TIMEOUT));
-        } catch (SettingsBinder.ConstraintException e) {
-            String[] path = e.path().split("\\.", 2);
-            ConfigReader value = settings.get(path[0]);
-            throw (path.length == 1 ? value : value.get(path[1])).invalidSecret(e.expected());
-        }
-    }
-
-    private static Optional<Duration> readTimeout(ConfigReader settings, String key) {
-        if (!settings.has(key)) {
-            return Optional.empty();
-        }
-        Duration timeout = settings.getDuration(key, Duration.ZERO);
-        if (timeout.isZero() || timeout.compareTo(MAX_TIMEOUT) > 0) {
-            throw settings.invalid(key, "a positive duration of at most 24d");
-        }
-        return Optional.of(timeout);
+        return SettingsBinder.bind(ConnectionSettings.class, settings);
     }
 
     /** Returns a copy that has the given timeout unless one is configured. */

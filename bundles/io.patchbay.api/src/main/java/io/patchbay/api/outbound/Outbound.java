@@ -13,14 +13,16 @@ import java.util.Optional;
  * runs. Thread-safe.
  *
  * <pre>{@code
+ * record AcmeSettings(@Setting(key = "url") URI url, ConnectionSettings connection) {}
+ *
  * public void validateSettings(ConfigReader settings) {
- *     settings.getString("url");
  *     outbound.validate(settings);
  * }
  *
- * public BrokerConnection open(String name, ConfigReader settings) {
- *     OutboundClient client = outbound.open("link " + name, ConnectionSettings.read(settings));
- *     return new AcmeConnection(settings.getString("url"), client);
+ * public BrokerConnection open(String name, ConfigReader reader) {
+ *     var settings = SettingsBinder.bind(AcmeSettings.class, reader);
+ *     OutboundClient client = outbound.open("link " + name, settings.connection());
+ *     return new AcmeConnection(settings.url(), client);
  * }
  * }</pre>
  */

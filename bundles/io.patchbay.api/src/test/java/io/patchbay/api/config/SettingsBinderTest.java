@@ -175,6 +175,64 @@ class SettingsBinderTest {
                 .isEqualTo("Timeout. From 0 to 1h. Requires a restart.");
     }
 
+    record Link(
+            @Setting(key = "hosts") List<String> hosts,
+            @Setting(
+                            key = "mode",
+                            byDefault = "a_b",
+                            choices = {"a_b", "3.1"})
+                    String mode,
+            @Setting(key = "will.delay", byDefault = "1s") Duration delay,
+            @Setting(key = "will.size", max = "1KiB") Optional<Integer> size,
+            @Setting(key = "pin", secret = true) Optional<Integer> pin,
+            @Setting(key = "extra.*") Map<String, Object> extra) {
+        Link {
+            SettingsBinder.require(size.orElse(0) != 7, "will.size", "another size");
+            SettingsBinder.require(!extra.containsKey("a.b"), "extra.a.b", "no value");
+        }
+    }
+
+    @Test
+    void bindsDocumentAndLeavesUnknownKeys() {
+        var document =
+                ConfigReader.of(
+                        Map.of(
+                                "hosts", List.of("a,b", "c"),
+                                "mode", 3.1,
+                                "will", Map.of("delay", 20, "size", "1KiB", "typo", 1),
+                                "extra", Map.of("x", List.of(1))));
+
+        assertThat(SettingsBinder.bind(Link.class, document))
+                .isEqualTo(
+                        new Link(
+                                List.of("a,b", "c"),
+                                "3.1",
+                                Duration.ofMillis(20),
+                                Optional.of(1024),
+                                Optional.empty(),
+                                Map.of("x", List.of(1))));
+        assertThat(document.unusedKeys()).containsExactly("/will/typo");
+        assertThat(SettingsBinder.bind(Link.class, ConfigReader.of(Map.of())).delay())
+                .hasSeconds(1);
+    }
+
+    @Test
+    void reportsPointerOfInvalidMemberWithoutSecrets() {
+        Map.<String, Map<String, ?>>of(
+                        "/mode is \"c\", expected one of a_b, 3.1", Map.of("mode", "c"),
+                        "/will/size is 7, expected another size", Map.of("will", Map.of("size", 7)),
+                        "/pin is invalid, expected an integer", Map.of("pin", "hidden"),
+                        "/extra/a.b is invalid", Map.of("extra", Map.of("a.b", "hidden")))
+                .forEach(
+                        (message, document) ->
+                                assertThatThrownBy(
+                                                () ->
+                                                        SettingsBinder.bind(
+                                                                Link.class,
+                                                                ConfigReader.of(document)))
+                                        .hasMessageStartingWith(message));
+    }
+
     private static Thing bind(Object... pairs) {
         var properties = new HashMap<String, Object>();
         for (int i = 0; i < pairs.length; i += 2) {

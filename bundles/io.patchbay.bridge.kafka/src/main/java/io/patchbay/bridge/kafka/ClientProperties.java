@@ -1,6 +1,7 @@
 package io.patchbay.bridge.kafka;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.bridge.kafka.KafkaLinkSettings.Cluster;
 
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -44,8 +45,8 @@ final class ClientProperties {
      * Checks the properties that Kafka defines, and makes the classes that they name available.
      * Other properties may belong to an extension.
      */
-    static void validate(ConfigReader settings) {
-        Map<String, Object> properties = KafkaClientSettings.properties(settings);
+    static void validate(Cluster cluster, ConfigReader settings) {
+        Map<String, Object> properties = KafkaClientSettings.properties(cluster);
         ConfigReader section = settings.getSection("properties");
         for (String name : properties.keySet()) {
             if (name.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG)) {

@@ -10,15 +10,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 
 /**
  * The Kafka consumer settings of an inbound mapping.
@@ -44,10 +40,6 @@ record ConsumerSettings(
         boolean skipCorruptRecords,
         int maxRecordBytes,
         Map<String, Object> config) {
-    private static final String TOPICS = "topics";
-
-    private static final String PATTERN = "topic_pattern";
-
     /** How soon a consumer finds a new partition or topic. */
     private static final int METADATA_REFRESH_MS = 5000;
 
@@ -55,12 +47,8 @@ record ConsumerSettings(
     private static final int SESSION_TIMEOUT_MS = 10_000;
 
     static ConsumerSettings of(
-            String mapping, int shard, ConfigReader options, Map<String, Object> clientConfig) {
-        List<String> topics = options.getStringList(TOPICS);
-        Pattern pattern = readPattern(options);
-        if (topics.isEmpty() == (pattern == null)) {
-            throw options.invalid(TOPICS, "either one or more topics, or a topic_pattern");
-        }
+            String mapping, int shard, ConfigReader reader, Map<String, Object> clientConfig) {
+        SourceOptions options = SourceOptions.of(reader);
         var config = new HashMap<String, Object>();
 
         config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MemoryPolicy.KAFKA_FETCH.intBytes());
@@ -72,34 +60,20 @@ record ConsumerSettings(
         config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS);
         config.putAll(clientConfig);
         String clientId = clientConfig.get("client.id") + "-" + mapping + "-" + shard;
-        String begin = options.getString("begin", "earliest").toLowerCase(Locale.ROOT);
-        Long beginMillis =
-                begin.equals("earliest") || begin.equals("latest")
-                        ? null
-                        : readTime(options, "begin", "earliest, latest");
         config.put(ConsumerConfig.CLIENT_ID_CONFIG, clientId);
-        config.put(ConsumerConfig.GROUP_ID_CONFIG, group(mapping, options));
+        config.put(ConsumerConfig.GROUP_ID_CONFIG, options.groupOf(mapping));
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none"); // see StartPositions
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
-        boolean skipCorruptRecords =
-                options.getChoice("damaged", "dead_letter", "wait").equals("dead_letter");
-        int maxRecordBytes =
-                (int)
-                        options.getSize(
-                                "message_bytes_max",
-                                MemoryPolicy.KAFKA_RECORD.intBytes(),
-                                1,
-                                1 << 30);
         return new ConsumerSettings(
                 mapping,
-                topics,
-                pattern,
-                !options.has("group"),
-                begin.equals("latest"),
-                beginMillis,
-                skipCorruptRecords,
-                maxRecordBytes,
+                options.topics(),
+                options.compiledPattern().orElse(null),
+                options.group().isEmpty(),
+                options.begin().equalsIgnoreCase("latest"),
+                SourceOptions.parseTime(options.begin()).orElse(null),
+                options.damaged().equals("dead_letter"),
+                options.maxRecordBytes().orElse(MemoryPolicy.KAFKA_RECORD.intBytes()),
                 config);
     }
 
@@ -115,30 +89,15 @@ record ConsumerSettings(
         }
     }
 
-    private static @Nullable Pattern readPattern(ConfigReader options) {
-        try {
-            return options.findString(PATTERN).map(Pattern::compile).orElse(null);
-        } catch (PatternSyntaxException e) {
-            throw options.invalid(PATTERN, "a regular expression");
-        }
-    }
-
     /**
      * Reads an ISO 8601 time as milliseconds since the epoch.
      *
      * @param alternatives the other valid values, for the error message
      */
     static long readTime(ConfigReader options, String key, String alternatives) {
-        try {
-            return Math.max(
-                    0, OffsetDateTime.parse(options.getString(key)).toInstant().toEpochMilli());
-        } catch (DateTimeParseException | ArithmeticException e) {
-            throw options.invalid(key, alternatives + " or a time such as 2026-01-31T08:00:00Z");
-        }
-    }
-
-    static String group(String mapping, ConfigReader options) {
-        return options.getString("group", "patchbay-" + mapping);
+        return SourceOptions.parseTime(options.getString(key))
+                .orElseThrow(
+                        () -> options.invalid(key, alternatives + " or " + SourceOptions.TIME));
     }
 
     boolean selects(String topic) {

@@ -2,6 +2,7 @@ package io.patchbay.bridge.kafka;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
+import io.patchbay.bridge.kafka.KafkaLinkSettings.Cluster;
 
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -12,16 +13,11 @@ import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Builds the Kafka configuration shared by producers, consumers and admin clients: bootstrap
@@ -31,14 +27,6 @@ final class KafkaClientSettings {
     /** Clients reconnect indefinitely, so a long backoff limits the load. */
     private static final int RECONNECT_BACKOFF_MAX_MS = 5000;
 
-    private static final Pattern ENDPOINT = Pattern.compile("[^\\s@]+:([0-9]{1,5})");
-
-    private static final int MAX_PORT = 65_535;
-
-    /** Matches an endpoint in Bondy's syntax, for example {@code [{"127.0.0.1", 9092}]}. */
-    private static final Pattern BONDY_ENDPOINT =
-            Pattern.compile("\\{\\s*\"([^\"]+)\"\\s*,\\s*([0-9]{1,5})\\s*}");
-
     /** The property under which the client's plug-ins find the link's {@code OutboundClient}. */
     static final String OUTBOUND_CLIENT = "patchbay.outbound.client";
 
@@ -46,62 +34,35 @@ final class KafkaClientSettings {
 
     /** Returns the configuration, to which the caller adds the {@link #OUTBOUND_CLIENT}. */
     static Map<String, Object> of(String name, ConfigReader settings) {
+        Cluster cluster = Cluster.of(settings);
         var config = new HashMap<String, Object>();
-        config.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, endpoints(settings));
+        config.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, cluster.endpoints());
         config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "patchbay-" + name);
         config.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, RECONNECT_BACKOFF_MAX_MS);
-        ConnectionSettings connection = ConnectionSettings.read(settings);
+        ConnectionSettings connection = cluster.connection();
         configureConnection(settings, connection, config);
-        boolean tls = configureTls(settings, connection, config);
-        boolean sasl = configureSasl(settings, connection, config);
-        if (ownTokenUrl(settings).isPresent()) {
+        boolean tls = configureTls(settings, cluster, config);
+        boolean sasl = configureSasl(cluster, config);
+        if (ownTokenUrl(cluster).isPresent()) {
             useClientJwtValidator(config);
         }
         config.put(
                 CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
                 (sasl ? "SASL_" : "") + (tls ? "SSL" : "PLAINTEXT"));
-        config.putAll(properties(settings));
+        config.putAll(properties(cluster));
         return Map.copyOf(config);
     }
 
     /** Converts numbers to text, because Kafka accepts only one number class per property. */
-    static Map<String, Object> properties(ConfigReader settings) {
-        var properties = new HashMap<>(settings.getSection("properties").asMap());
+    static Map<String, Object> properties(Cluster cluster) {
+        var properties = new HashMap<>(cluster.properties());
         properties.values().removeIf(Objects::isNull);
         properties.replaceAll((name, value) -> value instanceof Number ? value.toString() : value);
         return properties;
     }
 
-    static List<String> endpoints(ConfigReader settings) {
-        List<String> endpoints = settings.getStringList("endpoints");
-        if (settings.value("endpoints") instanceof String text && text.startsWith("[")) {
-            Stream<MatchResult> matches = BONDY_ENDPOINT.matcher(text).results();
-            endpoints = matches.map(match -> match.group(1) + ":" + match.group(2)).toList();
-        }
-        if (endpoints.isEmpty() || !endpoints.stream().allMatch(KafkaClientSettings::isEndpoint)) {
-            String expected = "broker addresses such as kafka.example.com:9092";
-            throw String.valueOf(settings.value("endpoints")).contains("@")
-                    ? settings.get("endpoints").invalidSecret(expected + ", without credentials")
-                    : settings.invalid("endpoints", expected);
-        }
-        return endpoints;
-    }
-
-    private static boolean isEndpoint(String text) {
-        Matcher matcher = ENDPOINT.matcher(text);
-        return matcher.matches() && Integer.parseInt(matcher.group(1)) <= MAX_PORT;
-    }
-
     private static void configureConnection(
             ConfigReader settings, ConnectionSettings connection, Map<String, Object> config) {
-        if (!connection.headers().isEmpty()) {
-            throw settings.get(ConnectionSettings.HEADERS).error("does not apply to Kafka");
-        }
-        if (connection.proxy().isPresent() && !connection.oauth().isEnabled()) {
-            throw settings.get(ConnectionSettings.PROXY)
-                    .error(
-                            "applies only to the oauth endpoint; the Kafka client cannot use a proxy");
-        }
         if (settings.has(ConnectionSettings.CONNECT_TIMEOUT)) {
             long millis = connection.connectTimeout().toMillis();
             config.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, millis);
@@ -115,9 +76,10 @@ final class KafkaClientSettings {
 
     /** Properties such as key stores need Kafka's own TLS setup, which reloads nothing. */
     private static boolean configureTls(
-            ConfigReader settings, ConnectionSettings connection, Map<String, Object> config) {
+            ConfigReader settings, Cluster cluster, Map<String, Object> config) {
+        ConnectionSettings connection = cluster.connection();
         Optional<String> ownSetup =
-                properties(settings).keySet().stream()
+                properties(cluster).keySet().stream()
                         .filter(name -> name.startsWith("ssl."))
                         .filter(
                                 name ->
@@ -131,22 +93,12 @@ final class KafkaClientSettings {
                     .get(ownSetup.get())
                     .error("cannot be combined with tls_ca_file or tls_certificate_file");
         }
-        return settings.getBoolean("tls", connection.hasTlsFiles());
+        return cluster.tls().orElse(connection.hasTlsFiles());
     }
 
-    private static boolean configureSasl(
-            ConfigReader settings, ConnectionSettings connection, Map<String, Object> config) {
-        boolean hasOAuth = connection.oauth().isEnabled();
-        String mechanism =
-                hasOAuth
-                        ? settings.getChoice("sasl", "oauthbearer")
-                        : settings.getChoice(
-                                "sasl",
-                                "none",
-                                "plain",
-                                "scram-sha-256",
-                                "scram-sha-512",
-                                "oauthbearer");
+    private static boolean configureSasl(Cluster settings, Map<String, Object> config) {
+        boolean hasOAuth = settings.connection().oauth().isEnabled();
+        String mechanism = settings.mechanism();
         if (mechanism.equals("none")) {
             return false;
         }
@@ -164,15 +116,15 @@ final class KafkaClientSettings {
         return true;
     }
 
-    private static String passwordJaasConfig(Class<?> module, ConfigReader settings) {
-        String username = quote(settings.getString("username"));
-        String password = quote(settings.getString("password"));
+    private static String passwordJaasConfig(Class<?> module, Cluster settings) {
+        String username = quote(settings.username().orElseThrow());
+        String password = quote(settings.password().orElseThrow());
         return module.getName() + " required username=" + username + " password=" + password + ";";
     }
 
     /** Uses unsigned tokens, for brokers on a trusted network. */
-    private static String unsignedJaasConfig(ConfigReader settings) {
-        String subject = quote(settings.getString("username"));
+    private static String unsignedJaasConfig(Cluster settings) {
+        String subject = quote(settings.username().orElseThrow());
         return OAuthBearerLoginModule.class.getName()
                 + " required unsecuredLoginStringClaim_sub="
                 + subject
@@ -199,9 +151,9 @@ final class KafkaClientSettings {
     }
 
     /** Returns the token URL in {@code properties}, which Kafka's own retrievers use. */
-    static Optional<String> ownTokenUrl(ConfigReader settings) {
+    static Optional<String> ownTokenUrl(Cluster cluster) {
         return Optional.ofNullable(
-                        properties(settings).get(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL))
+                        properties(cluster).get(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL))
                 .map(url -> url.toString().strip());
     }
 

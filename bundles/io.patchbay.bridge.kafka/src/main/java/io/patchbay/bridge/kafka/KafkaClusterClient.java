@@ -5,6 +5,7 @@ import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.outbound.OutboundException;
+import io.patchbay.bridge.kafka.KafkaLinkSettings.Cluster;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -62,18 +63,19 @@ final class KafkaClusterClient implements AutoCloseable {
      */
     KafkaClusterClient(String name, ConfigReader settings, Outbound outbound) {
         var config = new HashMap<>(KafkaClientSettings.of(name, settings));
-        this.autoCreateTopics = settings.getBoolean("allow_topic_auto_creation", false);
+        Cluster cluster = Cluster.of(settings);
+        this.autoCreateTopics = cluster.autoCreatesTopics();
         for (String key : IGNORED_BONDY_SETTINGS) {
             if (settings.has(key)) {
                 LOG.warn("Ignoring unsupported Kafka setting {}", settings.get(key));
             }
         }
-        ConnectionSettings connection = ConnectionSettings.read(settings);
+        ConnectionSettings connection = cluster.connection();
         this.probeTimeout = connection.timeoutOrDefault();
         this.client = outbound.open("link " + name, connection);
         config.put(KafkaClientSettings.OUTBOUND_CLIENT, client);
         this.clientConfig = Map.copyOf(config);
-        this.tokenUrl = KafkaClientSettings.ownTokenUrl(settings);
+        this.tokenUrl = KafkaClientSettings.ownTokenUrl(cluster);
         tokenUrl.ifPresent(TokenUrlAllowList::add);
         try {
             this.healthCheck =
@@ -143,8 +145,7 @@ final class KafkaClusterClient implements AutoCloseable {
     /** Reads the settings without creating a client. */
     static void validate(ConfigReader settings) {
         KafkaClientSettings.of("", settings);
-        ClientProperties.validate(settings);
-        settings.getBoolean("allow_topic_auto_creation", false);
+        ClientProperties.validate(Cluster.of(settings), settings);
         IGNORED_BONDY_SETTINGS.forEach(settings::value);
     }
 

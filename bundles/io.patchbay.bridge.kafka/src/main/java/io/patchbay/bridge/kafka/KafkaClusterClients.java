@@ -21,22 +21,11 @@ import java.util.Optional;
 record KafkaClusterClients(
         Map<String, KafkaClusterClient> clusters, Map<String, Object> topicAliases)
         implements BrokerConnection {
-    static final String DEFAULT_CLIENT_ID = "default";
-
-    private static final String CLIENT_ID = "client_id";
-
-    private KafkaClusterClient selectCluster(ConfigReader options) {
-        KafkaClusterClient cluster = clusters.get(options.getString(CLIENT_ID, DEFAULT_CLIENT_ID));
-        if (cluster == null) {
-            throw options.invalid(CLIENT_ID, "one of " + clusters.keySet());
-        }
-        return cluster;
-    }
-
     @Override
     public Sink sink(String mapping, ConfigReader options) {
-        KafkaClusterClient cluster = selectCluster(options);
-        var settings = new ProducerSettings(mapping, options, cluster.clientConfig());
+        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
+        var settings =
+                new ProducerSettings(mapping, SinkOptions.of(options), cluster.clientConfig());
         return new KafkaSink(settings, PartitionSelector.of(options), cluster);
     }
 
@@ -69,7 +58,7 @@ record KafkaClusterClients(
             @Nullable ConsumerSettings previous,
             RecordHandler handler)
             throws Exception {
-        KafkaClusterClient cluster = selectCluster(options);
+        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         var settings = ConsumerSettings.of(mapping, shard, options, cluster.clientConfig());
         cluster.requireTopics(settings.topics());
         return new KafkaSource(settings, cluster.group(settings).prepare(previous), handler)
@@ -78,7 +67,7 @@ record KafkaClusterClients(
 
     @Override
     public void release(String mapping, int shard, ConfigReader options) throws Exception {
-        KafkaClusterClient cluster = selectCluster(options);
+        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         cluster.group(ConsumerSettings.of(mapping, shard, options, cluster.clientConfig()))
                 .delete();
     }
@@ -86,7 +75,7 @@ record KafkaClusterClients(
     @Override
     public List<Map<String, Object>> resetOffsets(
             String mapping, ConfigReader options, ConfigReader position) throws Exception {
-        KafkaClusterClient cluster = selectCluster(options);
+        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         return cluster.resetOffsets(
                 ConsumerSettings.of(mapping, 0, options, cluster.clientConfig()), position);
     }

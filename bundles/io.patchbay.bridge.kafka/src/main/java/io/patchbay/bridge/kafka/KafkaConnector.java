@@ -2,12 +2,13 @@ package io.patchbay.bridge.kafka;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.outbound.Outbound;
+import io.patchbay.bridge.kafka.KafkaLinkSettings.Cluster;
 
-import org.apache.kafka.common.config.SaslConfigs;
-import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.internals.Topic;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -27,7 +28,6 @@ import java.util.stream.Collectors;
 @Component(property = BridgeConnector.NAME + "=kafka")
 public final class KafkaConnector implements BridgeConnector {
     private static final String CLIENTS = "clients";
-    private static final String TOPIC_NAME = "up to 249 letters, digits and . _ - per topic name";
 
     private final Outbound outbound;
 
@@ -47,22 +47,15 @@ public final class KafkaConnector implements BridgeConnector {
     }
 
     @Override
-    public Set<String> secretSettings() {
-        return Set.of(
-                "password",
-                "client_secret",
-                SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
-                SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG,
-                SslConfigs.SSL_KEY_PASSWORD_CONFIG,
-                SslConfigs.SSL_TRUSTSTORE_PASSWORD_CONFIG,
-                SaslConfigs.SASL_JAAS_CONFIG,
-                SaslConfigs.SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_SECRET,
-                SaslConfigs.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE);
+    public SettingTypes settingTypes() {
+        return new SettingTypes(KafkaLinkSettings.class, SinkOptions.class, SourceOptions.class);
     }
 
     @Override
     public void validateSettings(ConfigReader settings) {
-        settings.getSection("topics").asMap();
+        if (settings.has(CLIENTS)) {
+            settings.rejectUnknownKeys(Set.of(CLIENTS, "topics"));
+        }
         for (ConfigReader client : clientSettings(settings).values()) {
             outbound.validate(client);
             KafkaClusterClient.validate(client);
@@ -72,7 +65,7 @@ public final class KafkaConnector implements BridgeConnector {
     /** Returns the settings of each cluster by client ID. */
     private static Map<String, ConfigReader> clientSettings(ConfigReader settings) {
         if (!settings.has(CLIENTS)) {
-            return Map.of(KafkaClusterClients.DEFAULT_CLIENT_ID, settings);
+            return Map.of(ClusterOption.DEFAULT, settings);
         }
         ConfigReader clients = settings.getSection(CLIENTS);
         return clients.asMap().keySet().stream()
@@ -80,22 +73,8 @@ public final class KafkaConnector implements BridgeConnector {
     }
 
     @Override
-    public void validateSinkOptions(ConfigReader options) {
-        options.findString("client_id");
-        new ProducerSettings("", options, Map.of());
-        PartitionSelector.of(options);
-    }
-
-    @Override
-    public void validateSourceOptions(ConfigReader options) {
-        options.findString("client_id");
-        ConsumerSettings consumer = ConsumerSettings.of("", 0, options, Map.of());
-        if (!consumer.topics().stream().allMatch(Topic::isValid)) {
-            throw options.invalid("topics", TOPIC_NAME);
-        }
-        if (consumer.group().isBlank()) {
-            throw options.invalid("group", "a non-empty name");
-        }
+    public void validateSink(ConfigReader settings, ConfigReader options) {
+        SinkOptions.of(options); // accepts the options of Bondy that are ignored
     }
 
     @Override
@@ -104,8 +83,7 @@ public final class KafkaConnector implements BridgeConnector {
         if (answersRequests) {
             throw options.error("cannot receive requests: Kafka does not support replies");
         }
-        String clientId = options.getString("client_id", KafkaClusterClients.DEFAULT_CLIENT_ID);
-        ConfigReader client = clientSettings(settings).get(clientId);
+        ConfigReader client = clientSettings(settings).get(ClusterOption.read(options));
         if (client != null) {
             ConsumerSettings.validateProperties(client.getSection("properties"));
         }
@@ -114,13 +92,13 @@ public final class KafkaConnector implements BridgeConnector {
     @Override
     public Optional<String> sourceStateId(
             String link, ConfigReader settings, String mapping, int shard, ConfigReader options) {
-        return Optional.of("consumer group " + ConsumerSettings.group(mapping, options));
+        return Optional.of("consumer group " + SourceOptions.of(options).groupOf(mapping));
     }
 
     @Override
     public String sourceAddress(ConfigReader settings, ConfigReader options) {
         return String.join(
-                ",", new TreeSet<>(KafkaClientSettings.endpoints(selectClient(settings, options))));
+                ",", new TreeSet<>(Cluster.of(selectClient(settings, options)).endpoints()));
     }
 
     @Override
@@ -134,7 +112,7 @@ public final class KafkaConnector implements BridgeConnector {
         ConfigReader former = selectClient(formerSettings, formerOptions);
         ConfigReader current = selectClient(settings, options);
         if (!Collections.disjoint(
-                KafkaClientSettings.endpoints(former), KafkaClientSettings.endpoints(current))) {
+                Cluster.of(former).endpoints(), Cluster.of(current).endpoints())) {
             return true;
         }
         try (var first = new KafkaClusterClient(link, former, outbound);
@@ -144,19 +122,14 @@ public final class KafkaConnector implements BridgeConnector {
     }
 
     private static ConfigReader selectClient(ConfigReader settings, ConfigReader options) {
-        Map<String, ConfigReader> clients = clientSettings(settings);
-        ConfigReader client =
-                clients.get(options.getString("client_id", KafkaClusterClients.DEFAULT_CLIENT_ID));
-        if (client == null) {
-            throw options.invalid("client_id", "one of " + clients.keySet());
-        }
-        return client;
+        return ClusterOption.select(clientSettings(settings), options);
     }
 
     /** A stored link may not have been validated. It is retried, as its library may be missing. */
     private static void requireValidProperties(ConfigReader settings) {
+        Cluster cluster = Cluster.of(settings);
         try {
-            ClientProperties.validate(settings);
+            ClientProperties.validate(cluster, settings);
         } catch (ConfigException e) {
             throw new IllegalStateException(e.getMessage());
         }
@@ -165,7 +138,7 @@ public final class KafkaConnector implements BridgeConnector {
     @Override
     public void validateTopic(ConfigReader topic) {
         if (!Topic.isValid(topic.asString())) {
-            throw topic.invalid(TOPIC_NAME);
+            throw topic.invalid(SourceOptions.TOPIC_NAME);
         }
     }
 
@@ -182,9 +155,10 @@ public final class KafkaConnector implements BridgeConnector {
 
     @Override
     public BrokerConnection open(String name, ConfigReader settings) {
+        Map<String, Object> topics =
+                SettingsBinder.bind(KafkaLinkSettings.class, settings).topics();
         clientSettings(settings).values().forEach(KafkaConnector::requireValidProperties);
         var clusters = new LinkedHashMap<String, KafkaClusterClient>();
-        Map<String, Object> topics = settings.getSection("topics").asMap();
         try {
             for (Map.Entry<String, ConfigReader> client : clientSettings(settings).entrySet()) {
                 String id = settings.has(CLIENTS) ? name + "-" + client.getKey() : name;

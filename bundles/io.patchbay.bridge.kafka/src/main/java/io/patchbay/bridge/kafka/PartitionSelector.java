@@ -25,21 +25,15 @@ record PartitionSelector(@Nullable Long partition, String algorithm, @Nullable S
 
     private static final String RANDOM = "random";
 
-    /** The first algorithm is used when a partitioner does not specify one. */
-    private static final String[] ALGORITHMS = {
-        "fnv32a", "fnv32", "fnv32m", "fnv64", "fnv64a", "fnv128", "fnv128a", HASH, RANDOM
-    };
+    /** The algorithm of a partitioner that does not specify one. */
+    private static final String DEFAULT_ALGORITHM = "fnv32a";
 
-    static PartitionSelector of(ConfigReader options) {
-        Long partition =
-                options.has(PARTITION) ? options.getLong(PARTITION, 0, 0, Integer.MAX_VALUE) : null;
-        if (!options.has(PARTITIONER)) {
-            return new PartitionSelector(partition, HASH, null);
-        }
-        ConfigReader partitioner = options.getSection(PARTITIONER);
-        String algorithm = partitioner.getChoice("algorithm", ALGORITHMS);
+    static PartitionSelector of(ConfigReader reader) {
+        SinkOptions options = SinkOptions.of(reader);
         return new PartitionSelector(
-                partition, algorithm, partitioner.findString(VALUE).orElse(null));
+                options.partition().map(Integer::longValue).orElse(null),
+                options.algorithm().orElse(reader.has(PARTITIONER) ? DEFAULT_ALGORITHM : HASH),
+                options.hashedValue().orElse(null));
     }
 
     /**
@@ -63,7 +57,7 @@ record PartitionSelector(@Nullable Long partition, String algorithm, @Nullable S
             return number.intValue();
         }
         String name =
-                evaluated.string("algorithm", evaluated.isEmpty() ? algorithm : ALGORITHMS[0]);
+                evaluated.string("algorithm", evaluated.isEmpty() ? algorithm : DEFAULT_ALGORITHM);
         if (name.equals(RANDOM)) {
             return ThreadLocalRandom.current().nextInt(partitionCount.getAsInt());
         }

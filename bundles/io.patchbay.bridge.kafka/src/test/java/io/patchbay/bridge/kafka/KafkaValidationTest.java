@@ -61,7 +61,7 @@ class KafkaValidationTest {
                                                 ConfigReader.of(Map.of(key, value)));
                                 case "property" ->
                                         connector.validateSettings(link(Map.of(key, value)));
-                                case "from" -> connector.validateSourceOptions(reader);
+                                case "from" -> SourceOptions.of(reader);
                                 default -> connector.validateTopic(reader.get(key));
                             }
                         })

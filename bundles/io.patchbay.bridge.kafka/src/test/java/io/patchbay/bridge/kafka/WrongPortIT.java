@@ -54,7 +54,9 @@ class WrongPortIT {
     })
     void everyClientRejectsTheAnswerWithHint(String answer, String sasl, String hint) {
         answerWith(answer);
-        settings.putAll(Map.of("sasl", sasl, "username", "joe", "password", "secret"));
+        if (!sasl.equals("none")) {
+            settings.putAll(Map.of("sasl", sasl, "username", "joe", "password", "secret"));
+        }
         Map<String, Object> config = KafkaClientSettings.of("test", ConfigReader.of(settings));
 
         try (BrokerConnection connection = connect()) {
@@ -63,7 +65,8 @@ class WrongPortIT {
 
         ResponseLimit limit = ResponseLimit.forMetadata();
         ProducerSession producer =
-                new ProducerSettings("out", ConfigReader.of(Map.of()), config).open(limit);
+                new ProducerSettings("out", SinkOptions.of(ConfigReader.of(Map.of())), config)
+                        .open(limit);
         try {
             awaitError(limit::recentError, hint);
         } finally {

@@ -53,7 +53,9 @@ final class MqttBrokerConnection implements BrokerConnection {
         if (!broker.isMqtt5()) {
             SinkOptions.rejectMqtt5Options(options);
         }
-        var session = MqttSessionOptions.clean(broker.clientId(parsed.clientId(), mapping), null);
+        var session =
+                MqttSessionOptions.clean(
+                        broker.clientId(parsed.clientId().exact().orElse(null), mapping), null);
         return new MqttSink(
                 new ConnectionOpener(broker, session, MqttListener.NONE), parsed, pathCache);
     }
@@ -151,7 +153,7 @@ final class MqttBrokerConnection implements BrokerConnection {
     }
 
     private String clientId(String mapping, int shard, SourceOptions options) {
-        return broker.clientId(options.clientId(), mapping + "-" + shard);
+        return broker.clientId(options.clientId().exact().orElse(null), mapping + "-" + shard);
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.outbound.OutboundClient;
+import io.patchbay.bridge.mqtt.MqttLinkSettings.Identity;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -27,27 +29,14 @@ public final class MqttConnector implements BridgeConnector {
     }
 
     @Override
-    public Set<String> secretSettings() {
-        return Set.of("password", ConnectionSettings.HEADERS, "client_secret");
+    public SettingTypes settingTypes() {
+        return new SettingTypes(MqttLinkSettings.class, SinkOptions.class, SourceOptions.class);
     }
 
     @Override
     public void validateSettings(ConfigReader settings) {
         settings.requireDurationUnit("keep_alive");
-        try (OutboundClient client = outbound.open("link", outbound.validate(settings))) {
-            MqttBrokerSettings.of("", settings, client);
-        }
-    }
-
-    @Override
-    public void validateSinkOptions(ConfigReader options) {
-        SinkOptions.of(options);
-    }
-
-    @Override
-    public void validateSourceOptions(ConfigReader options) {
-        options.requireDurationUnit("session_expiry");
-        SourceOptions.of(options);
+        outbound.validate(settings);
     }
 
     @Override
@@ -60,6 +49,7 @@ public final class MqttConnector implements BridgeConnector {
     @Override
     public void validateSource(
             ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {
+        options.requireDurationUnit("session_expiry");
         SourceOptions.of(options)
                 .requireSupported(options, shards > 1, answersRequests && isMqtt3(settings));
     }
@@ -67,31 +57,28 @@ public final class MqttConnector implements BridgeConnector {
     @Override
     public Set<String> sinkClientIds(
             String link, ConfigReader settings, String mapping, ConfigReader options) {
-        return MqttBrokerSettings.qualifiedClientIds(
-                link, settings, MqttStringValidator.readClientId(options), mapping);
+        return Identity.of(settings)
+                .qualifiedClientIds(link, ClientIdOption.read(options), mapping);
     }
 
     @Override
     public Set<String> sourceClientIds(
             String link, ConfigReader settings, String mapping, int shard, ConfigReader options) {
-        return MqttBrokerSettings.qualifiedClientIds(
-                link, settings, MqttStringValidator.readClientId(options), mapping + "-" + shard);
+        return Identity.of(settings)
+                .qualifiedClientIds(link, ClientIdOption.read(options), mapping + "-" + shard);
     }
 
     @Override
     public Optional<String> sourceStateId(
             String link, ConfigReader settings, String mapping, int shard, ConfigReader options) {
         return Optional.of(
-                MqttBrokerSettings.clientId(
-                        link,
-                        settings,
-                        MqttStringValidator.readClientId(options),
-                        mapping + "-" + shard));
+                Identity.of(settings)
+                        .clientId(link, ClientIdOption.read(options), mapping + "-" + shard));
     }
 
     @Override
     public String sourceAddress(ConfigReader settings, ConfigReader options) {
-        return String.join(",", MqttBrokerSettings.addresses(settings));
+        return String.join(",", Identity.of(settings).addresses());
     }
 
     @Override
@@ -103,15 +90,17 @@ public final class MqttConnector implements BridgeConnector {
             ConfigReader options)
             throws Exception {
         if (!Collections.disjoint(
-                MqttBrokerSettings.addresses(formerSettings),
-                MqttBrokerSettings.addresses(settings))) {
+                Identity.of(formerSettings).addresses(), Identity.of(settings).addresses())) {
             return true;
         }
         try (OutboundClient formerClient = openClient(link, formerSettings);
                 OutboundClient client = openClient(link, settings)) {
-            var former = MqttBrokerSettings.of(link, formerSettings, formerClient);
+            var former =
+                    MqttBrokerSettings.of(link, MqttLinkSettings.of(formerSettings), formerClient);
             return MqttBrokerConnection.sharesSessions(
-                    former, MqttBrokerSettings.of(link, settings, client), unusedClientId(former));
+                    former,
+                    MqttBrokerSettings.of(link, MqttLinkSettings.of(settings), client),
+                    unusedClientId(former));
         }
     }
 
@@ -138,7 +127,8 @@ public final class MqttConnector implements BridgeConnector {
     public BrokerConnection open(String name, ConfigReader settings) throws Exception {
         OutboundClient client = openClient(name, settings);
         try {
-            return new MqttBrokerConnection(MqttBrokerSettings.of(name, settings, client));
+            return new MqttBrokerConnection(
+                    MqttBrokerSettings.of(name, MqttLinkSettings.of(settings), client));
         } catch (RuntimeException e) {
             client.close();
             throw e;
@@ -148,7 +138,7 @@ public final class MqttConnector implements BridgeConnector {
     @Override
     public String test(String name, ConfigReader settings) throws Exception {
         try (OutboundClient client = openClient(name, settings)) {
-            var broker = MqttBrokerSettings.of(name, settings, client);
+            var broker = MqttBrokerSettings.of(name, MqttLinkSettings.of(settings), client);
             MqttBrokerConnection.connectOnce(broker, unusedClientId(broker));
             return "the broker accepted an MQTT connection";
         }

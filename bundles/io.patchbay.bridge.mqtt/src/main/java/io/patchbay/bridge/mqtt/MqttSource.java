@@ -73,9 +73,9 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
         this.pathCache = pathCache;
         this.subscriber =
                 new LoopbackPathCache.Subscriber(
-                        options.group().isEmpty()
-                                ? mapping
-                                : TopicFilters.SHARED_PREFIX + options.group(),
+                        options.group()
+                                .map(name -> TopicFilters.SHARED_PREFIX + name)
+                                .orElse(mapping),
                         options.topics().stream().map(TopicFilters::unshared).toList());
     }
 

@@ -1,10 +1,10 @@
 package io.patchbay.bridge.mqtt;
 
+import static io.patchbay.api.config.SettingsBinder.requireSecret;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.config.ConfigReader;
-
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Validates MQTT strings. Sending a packet with a forbidden code point would close the connection.
@@ -19,23 +19,20 @@ final class MqttStringValidator {
 
     private MqttStringValidator() {}
 
-    /** Reads an optional setting that is sent as an MQTT string. */
-    static @Nullable String read(ConfigReader settings, String key) {
-        String text = settings.findString(key).orElse(null);
-        if (text != null && !isValid(text)) {
-            throw settings.get(key)
-                    .invalidSecret("text of at most 65535 bytes without control characters");
-        }
-        return text;
+    /** Checks a setting that is sent as an MQTT string. */
+    static void requireValid(Optional<String> text, String key) {
+        requireSecret(
+                text.stream().allMatch(MqttStringValidator::isValid),
+                key,
+                "text of at most 65535 bytes without control characters");
     }
 
-    /** Reads the exact client ID of a mapping, or returns {@code null} if it has none. */
-    static @Nullable String readClientId(ConfigReader options) {
-        String id = read(options, "client_id");
-        if (id != null && id.isEmpty()) {
-            throw options.invalid("client_id", "a non-empty client ID");
-        }
-        return id;
+    /** Checks a setting that is sent as binary data. */
+    static void requireFits(Optional<byte[]> data, String key) {
+        requireSecret(
+                data.stream().allMatch(bytes -> bytes.length <= MAX_BYTES),
+                key,
+                "at most 65535 bytes");
     }
 
     static boolean isValid(String text) {

@@ -1,43 +1,56 @@
 package io.patchbay.bridge.mqtt;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.patchbay.api.config.SettingsBinder.require;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsBinder;
+import io.patchbay.api.config.Units;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 
-/**
- * The options of an outbound mapping.
- *
- * @param clientId the exact client ID, or {@code null} to generate one
- * @param expirySeconds the lifetime of a message from the publication of its event, or 0 for none
- */
+/** The options of an outbound mapping. */
 record SinkOptions(
-        @Nullable String clientId,
-        int qos,
-        boolean retain,
-        long expirySeconds,
-        @Nullable String responseTopic,
-        byte @Nullable [] correlationData) {
+        @Setting(key = "qos", byDefault = "1", max = "2") @Description("QoS level.") int qos,
+        @Setting(key = "retain", byDefault = "false")
+                @Description("Whether the message is retained.")
+                boolean retain,
+        ClientIdOption clientId,
+        @Setting(key = SinkOptions.EXPIRY)
+                @Description(
+                        "MQTT 5: lifetime of a message from the publication of its event, as a duration or in seconds.")
+                Optional<String> expiry,
+        @Setting(key = SinkOptions.RESPONSE_TOPIC) @Description("MQTT 5: Response Topic.")
+                Optional<String> responseTopic,
+        @Setting(key = SinkOptions.CORRELATION_DATA) @Description("MQTT 5: Correlation Data.")
+                Optional<byte[]> correlationData) {
     /** The largest interval that MQTT can encode. */
     static final long MAX_INTERVAL_SECONDS = 0xFFFF_FFFFL;
 
-    private static final String EXPIRY = "message_expiry";
-    private static final String RESPONSE_TOPIC = "response_topic";
-    private static final String CORRELATION_DATA = "correlation_data";
-    private static final SinkOptions DEFAULTS = new SinkOptions(null, 1, false, 0, null, null);
+    static final String EXPIRY = "message_expiry";
+    static final String RESPONSE_TOPIC = "response_topic";
+    static final String CORRELATION_DATA = "correlation_data";
 
-    /** Reads the constant options. */
+    SinkOptions {
+        expiry.ifPresent(SinkOptions::parseSeconds);
+        responseTopic = responseTopic.filter(topic -> !topic.isEmpty());
+        MqttStringValidator.requireValid(responseTopic, RESPONSE_TOPIC);
+        require(
+                responseTopic.stream().allMatch(TopicFilters::isValidName),
+                RESPONSE_TOPIC,
+                "a topic name without wildcards");
+        MqttStringValidator.requireFits(correlationData, CORRELATION_DATA);
+    }
+
     static SinkOptions of(ConfigReader options) {
-        return DEFAULTS.with(
-                options,
-                MqttStringValidator.readClientId(options),
-                options.getBoolean("retain", false));
+        return SettingsBinder.bind(SinkOptions.class, options);
     }
 
     /** Rejects the options that MQTT 3.1.1 would silently ignore. */
@@ -49,44 +62,20 @@ record SinkOptions(
         }
     }
 
-    private SinkOptions with(ConfigReader options, @Nullable String id, boolean isRetained) {
-        String topic = MqttStringValidator.read(options, RESPONSE_TOPIC);
-        if (topic != null && !topic.isEmpty() && !TopicFilters.isValidName(topic)) {
-            throw options.invalid(RESPONSE_TOPIC, "a topic name without wildcards");
+    /** Parses a duration and rounds it up. A number without a unit means seconds, as in MQTT. */
+    private static long parseSeconds(String text) {
+        if (text.isBlank()) {
+            return 0;
         }
-        return new SinkOptions(
-                id,
-                options.getInt("qos", qos, 0, 2),
-                isRetained,
-                readExpirySeconds(options),
-                topic == null || topic.isEmpty() ? responseTopic : topic,
-                readCorrelationData(options));
-    }
-
-    /** Reads a duration. A number without a unit means seconds, as in MQTT. */
-    private long readExpirySeconds(ConfigReader options) {
-        if (String.valueOf(options.value(EXPIRY)).matches("-?[0-9]+")) {
-            return options.getLong(EXPIRY, 0, MAX_INTERVAL_SECONDS);
-        }
-        Duration expiry = options.getDuration(EXPIRY, Duration.ofSeconds(expirySeconds));
-        long seconds = expiry.toSeconds() + (expiry.toNanosPart() > 0 ? 1 : 0);
-        if (seconds > MAX_INTERVAL_SECONDS) {
-            throw options.invalid(EXPIRY, "at most 136 years");
-        }
+        long seconds =
+                Units.parseDuration(Units.lacksUnit(text) ? text + "s" : text)
+                        .map(duration -> Math.ceilDiv(duration.toMillis(), 1000))
+                        .orElse(Long.MAX_VALUE);
+        require(
+                seconds <= MAX_INTERVAL_SECONDS,
+                EXPIRY,
+                "a duration or a number of seconds, of at most 136 years");
         return seconds;
-    }
-
-    private byte @Nullable [] readCorrelationData(ConfigReader options) {
-        byte[] data =
-                switch (options.value(CORRELATION_DATA)) {
-                    case null -> correlationData;
-                    case byte[] bytes -> bytes;
-                    default -> options.getString(CORRELATION_DATA).getBytes(UTF_8);
-                };
-        if (data != null && data.length > MqttStringValidator.MAX_BYTES) {
-            throw options.get(CORRELATION_DATA).error("is longer than 65535 bytes");
-        }
-        return data;
     }
 
     /**
@@ -101,14 +90,16 @@ record SinkOptions(
                         record.headers(),
                         record.contentType(),
                         options.remainingSeconds(record.timestamp()),
-                        options.responseTopic,
-                        options.correlationData);
+                        options.responseTopic.orElse(null),
+                        options.correlationData.orElse(null));
         return new OutboundMessage(
                 record.topic(), record.payloadOrEmpty(), options.qos, options.retain, properties);
     }
 
     private SinkOptions overriddenBy(BridgeRecord record, boolean isMqtt5) {
-        ConfigReader options = ConfigReader.at("", "/action/options", record.options().asMap());
+        var values = new HashMap<>(record.options().asMap());
+        values.computeIfPresent("retain", (key, flag) -> Boolean.parseBoolean(flag.toString()));
+        ConfigReader options = ConfigReader.at("", "/action/options", values);
         try {
             if (options.has("client_id")) {
                 throw options.get("client_id").error("must not depend on the event");
@@ -116,11 +107,14 @@ record SinkOptions(
             if (!isMqtt5) {
                 rejectMqtt5Options(options);
             }
-            Object flag = options.value("retain");
-            return with(
-                    options,
+            SinkOptions evaluated = of(options);
+            return new SinkOptions(
+                    options.has("qos") ? evaluated.qos : qos,
+                    options.has("retain") ? evaluated.retain : retain,
                     clientId,
-                    flag == null ? retain : Boolean.parseBoolean(flag.toString()));
+                    evaluated.expiry.or(() -> expiry),
+                    evaluated.responseTopic.or(() -> responseTopic),
+                    evaluated.correlationData.or(() -> correlationData));
         } catch (ConfigException e) {
             throw new IllegalArgumentException(e.getMessage());
         }
@@ -128,6 +122,7 @@ record SinkOptions(
 
     /** Deducts the time that the event has been queued, as a broker does. */
     private @Nullable Long remainingSeconds(long publishedMillis) {
+        long expirySeconds = expiry.map(SinkOptions::parseSeconds).orElse(0L);
         if (expirySeconds == 0) {
             return null;
         }

@@ -1,62 +1,71 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.api.config.ConfigReader;
+import static io.patchbay.api.config.SettingsBinder.require;
 
-import org.jspecify.annotations.Nullable;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingsBinder;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The {@code from} section of a mapping.
  *
  * @param topics topic filters that do not overlap
- * @param group the shared subscription group, or an empty string
- * @param clientId the exact client ID, or {@code null} to generate one
  */
 record SourceOptions(
-        List<String> topics,
-        String group,
-        int qos,
-        Duration sessionExpiry,
-        @Nullable String clientId,
-        int maxMessageBytes) {
-    private static final int DEFAULT_MAX_MESSAGE_BYTES = 16 << 20;
+        @Setting(key = "topics")
+                @Description("Topic filters, such as `sensors/+/temperature, alarms/#`.")
+                List<String> topics,
+        @Setting(key = "qos", byDefault = "1", max = "2") @Description("Maximum QoS level.")
+                int qos,
+        @Setting(key = "group")
+                @Description("Shared subscription group; required with several shards.")
+                Optional<String> group,
+        @Setting(
+                        key = "session_expiry",
+                        byDefault = "1d",
+                        max = SinkOptions.MAX_INTERVAL_SECONDS + "s")
+                @Description("How long an MQTT 5 broker keeps messages for a disconnected router.")
+                Duration sessionExpiry,
+        ClientIdOption clientId,
+        @Setting(
+                        key = "message_bytes_max",
+                        byDefault = "16MiB",
+                        min = "1B",
+                        max = MqttLinkSettings.MAX_PACKET)
+                @Description("Size limit of a message, including its topic and properties.")
+                int maxMessageBytes) {
+    SourceOptions {
+        group = group.filter(name -> !name.isEmpty());
+        require(
+                group.stream().allMatch(SourceOptions::isGroupName),
+                "group",
+                "a name without /, + and #");
+        topics = withoutOverlaps(topics);
+    }
 
     static SourceOptions of(ConfigReader options) {
-        String group = options.getString("group", "");
-        if (!group.isEmpty()
-                && (!isValid(group) || !TopicFilters.isValidName(group) || group.contains("/"))) {
-            throw options.invalid("group", "a name without /, + and #");
-        }
-        Duration sessionExpiry = options.getDuration("session_expiry", Duration.ofDays(1));
-        if (sessionExpiry.toSeconds() > SinkOptions.MAX_INTERVAL_SECONDS) {
-            throw options.invalid("session_expiry", "at most 136 years");
-        }
-        return new SourceOptions(
-                readTopics(options),
-                group,
-                options.getInt("qos", 1, 0, 2),
-                sessionExpiry,
-                MqttStringValidator.readClientId(options),
-                (int)
-                        options.getSize(
-                                "message_bytes_max",
-                                DEFAULT_MAX_MESSAGE_BYTES,
-                                1,
-                                MqttBrokerSettings.MAX_PACKET_BYTES));
+        return SettingsBinder.bind(SourceOptions.class, options);
+    }
+
+    private static boolean isGroupName(String name) {
+        return isValid(name) && TopicFilters.isValidName(name) && !name.contains("/");
     }
 
     /**
      * Returns filters of which no two match the same topic, because a broker may send a copy of a
      * message for each matching subscription.
      */
-    private static List<String> readTopics(ConfigReader options) {
-        List<String> listed = options.getStringList("topics");
-        if (listed.isEmpty() || !listed.stream().allMatch(SourceOptions::isValid)) {
-            throw options.invalid("topics", "one or more topic filters such as sensors/#");
-        }
+    private static List<String> withoutOverlaps(List<String> listed) {
+        require(
+                !listed.isEmpty() && listed.stream().allMatch(SourceOptions::isValid),
+                "topics",
+                "one or more topic filters such as sensors/#");
         var filters = new ArrayList<String>();
         for (String filter : listed) {
             if (filters.stream().noneMatch(other -> TopicFilters.covers(other, filter))) {
@@ -66,12 +75,11 @@ record SourceOptions(
         }
         for (int i = 0; i < filters.size(); i++) {
             for (String other : filters.subList(0, i)) {
-                if (TopicFilters.overlaps(other, filters.get(i))) {
-                    throw options.invalid(
-                            "topics",
-                            "one wider filter instead of %s and %s, which would deliver some messages twice"
-                                    .formatted(other, filters.get(i)));
-                }
+                require(
+                        !TopicFilters.overlaps(other, filters.get(i)),
+                        "topics",
+                        "one wider filter instead of %s and %s, which would deliver some messages twice"
+                                .formatted(other, filters.get(i)));
             }
         }
         return List.copyOf(filters);
@@ -83,7 +91,7 @@ record SourceOptions(
             throw options.invalid(
                     "group", "a shared subscription name when the mapping has multiple shards");
         }
-        if (isSharded && clientId != null) {
+        if (isSharded && clientId.exact().isPresent()) {
             throw options.invalid("client_id", "no client ID when the mapping has multiple shards");
         }
         if (repliesOverMqtt3) {
@@ -97,7 +105,7 @@ record SourceOptions(
 
     /** Returns the filters to subscribe to, which are shared if a group is set. */
     List<String> filters() {
-        String prefix = group.isEmpty() ? "" : TopicFilters.SHARED_PREFIX + group + "/";
+        String prefix = group.map(name -> TopicFilters.SHARED_PREFIX + name + "/").orElse("");
         return topics.stream().map(topic -> prefix + topic).toList();
     }
 }

@@ -34,7 +34,7 @@ class MqttSettingsTest {
     void parsesEndpoints(String endpoint, boolean tls, String expected) {
         var settings = ConfigReader.of(Map.of("endpoint", endpoint, "tls", tls));
 
-        assertThat(MqttBrokerSettings.of("link", settings, null).endpoints()).hasToString(expected);
+        assertThat(MqttLinkSettings.of(settings).endpoints()).hasToString(expected);
     }
 
     @ParameterizedTest
@@ -66,9 +66,9 @@ class MqttSettingsTest {
         assertThatThrownBy(
                         () -> {
                             switch (section) {
-                                case "link" -> connector.validateSettings(reader);
-                                case "from" -> connector.validateSourceOptions(reader);
-                                default -> connector.validateSinkOptions(reader);
+                                case "link" -> MqttLinkSettings.of(reader);
+                                case "from" -> SourceOptions.of(reader);
+                                default -> SinkOptions.of(reader);
                             }
                         })
                 .isInstanceOf(ConfigException.class)

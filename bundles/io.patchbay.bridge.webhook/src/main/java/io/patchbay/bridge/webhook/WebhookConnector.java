@@ -2,8 +2,10 @@ package io.patchbay.bridge.webhook;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.outbound.ClientRequest;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.Outbound;
@@ -17,7 +19,6 @@ import org.osgi.service.component.annotations.Reference;
 
 import java.io.IOException;
 import java.net.URI;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -36,26 +37,20 @@ public final class WebhookConnector implements BridgeConnector {
     }
 
     @Override
-    public Set<String> secretSettings() {
-        var keys = new HashSet<>(ConnectionSettings.SECRET_KEYS);
-        keys.add("secret");
-        return keys;
+    public SettingTypes settingTypes() {
+        return new SettingTypes(
+                WebhookSettings.class, WebhookSettings.SinkOptions.class, SettingTypes.None.class);
     }
 
     @Override
     public void validateSettings(ConfigReader settings) {
         settings.requireDurationUnit(ConnectionSettings.TIMEOUT);
-        WebhookSettings.read(settings);
         outbound.validate(settings);
     }
 
     @Override
-    public void validateSinkOptions(ConfigReader options) {
-        WebhookSettings.readMethod(options, "POST");
-    }
-
-    @Override
-    public void validateSourceOptions(ConfigReader options) {
+    public void validateSource(
+            ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {
         throw options.error("is not supported: the http connector only sends");
     }
 
@@ -70,17 +65,22 @@ public final class WebhookConnector implements BridgeConnector {
 
     @Override
     public BrokerConnection open(String name, ConfigReader reader) {
-        WebhookSettings settings = WebhookSettings.read(reader);
+        var settings = SettingsBinder.bind(WebhookSettings.class, reader);
         OutboundClient client = outbound.open("link " + name, settings.connection());
-        return new Link(settings, client, new Semaphore(settings.connections(), true), new Pause());
+        return new Link(
+                settings,
+                UrlBuilder.of(settings.url()),
+                client,
+                new Semaphore(settings.connections(), true),
+                new Pause());
     }
 
     /** Sends HEAD. Receivers often support only POST, so most statuses prove nothing else. */
     @Override
     public String test(String name, ConfigReader reader) throws Exception {
-        URI url = WebhookSettings.read(reader).url().build();
-        try (OutboundClient client =
-                outbound.open("link " + name, ConnectionSettings.read(reader))) {
+        var settings = SettingsBinder.bind(WebhookSettings.class, reader);
+        URI url = UrlBuilder.of(settings.url()).build();
+        try (OutboundClient client = outbound.open("link " + name, settings.connection())) {
             var request = ClientRequest.of("HEAD", url, Map.of(), new byte[0]);
             int status = client.sendDiscardingBody(request).get().status();
             String answer = "the server answered a HEAD request with HTTP status " + status;
@@ -100,11 +100,17 @@ public final class WebhookConnector implements BridgeConnector {
      * @param permits limits the number of concurrent requests
      * @param throttle the pause that the server has asked for
      */
-    record Link(WebhookSettings settings, OutboundClient client, Semaphore permits, Pause throttle)
+    record Link(
+            WebhookSettings settings,
+            UrlBuilder url,
+            OutboundClient client,
+            Semaphore permits,
+            Pause throttle)
             implements BrokerConnection {
         @Override
         public Sink sink(String mapping, ConfigReader options) {
-            return new WebhookSink(this, WebhookSettings.readMethod(options, settings.method()));
+            var sink = SettingsBinder.bind(WebhookSettings.SinkOptions.class, options);
+            return new WebhookSink(this, sink.method().orElse(settings.method()));
         }
 
         @Override

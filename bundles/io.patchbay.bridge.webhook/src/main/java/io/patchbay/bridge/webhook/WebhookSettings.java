@@ -1,30 +1,38 @@
 package io.patchbay.bridge.webhook;
 
+import static io.patchbay.api.config.SettingsBinder.require;
+import static io.patchbay.api.config.SettingsBinder.requireSecret;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Description;
+import io.patchbay.api.config.Setting;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.UrlBuilder;
-import io.patchbay.wamp.format.LetterCase;
 
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The settings of a webhook link.
- *
- * @param secret the signing key, or an empty string
- * @param connections the maximum number of concurrent requests
- */
+/** The settings of a webhook link. The credentials of the URL are moved to a header. */
 record WebhookSettings(
-        UrlBuilder url,
-        String method,
-        String secret,
-        int connections,
+        @Setting(key = "url") @Description("Base URL, to which the topic of a mapping is appended.")
+                String url,
+        @Setting(
+                        key = WebhookSettings.METHOD,
+                        byDefault = "POST",
+                        choices = {"POST", "PUT", "PATCH", "DELETE"})
+                @Description("HTTP method.")
+                String method,
+        @Setting(key = "secret", secret = true) @Description("Key with which requests are signed.")
+                Optional<String> secret,
+        @Setting(key = "connections", byDefault = "16", min = "1", max = "1000")
+                @Description("Maximum number of concurrent requests.")
+                int connections,
         ConnectionSettings connection) {
     static final String METHOD = "method";
     static final List<String> METHODS = List.of("POST", "PUT", "PATCH", "DELETE");
@@ -32,35 +40,34 @@ record WebhookSettings(
     private static final Pattern CREDENTIALS =
             Pattern.compile("(https?://)((?:[^/?#@%]|%\\p{XDigit}{2})++)@");
 
-    static WebhookSettings read(ConfigReader settings) {
-        String url = settings.getString("url");
-        ConnectionSettings connection = ConnectionSettings.read(settings);
+    /** The options of a mapping. */
+    record SinkOptions(
+            @Setting(
+                            key = METHOD,
+                            choices = {"POST", "PUT", "PATCH", "DELETE"})
+                    @Description("HTTP method. If empty, that of the link.")
+                    Optional<String> method) {}
+
+    WebhookSettings {
         Matcher credentials = CREDENTIALS.matcher(url);
         if (credentials.lookingAt()) {
-            connection = withBasicAuth(connection, credentials.group(2), settings.get("url"));
+            connection = withBasicAuth(connection, credentials.group(2));
             url = credentials.group(1) + url.substring(credentials.end());
         }
-        if (!UrlBuilder.isValid(url)) {
-            throw settings.invalid(
-                    "url",
-                    "a URL that starts with http:// or https:// and has a host, but no fragment");
-        }
-        return new WebhookSettings(
-                UrlBuilder.of(url),
-                readMethod(settings, "POST"),
-                settings.getString("secret", ""),
-                settings.getInt("connections", 16, 1, 1000),
-                connection);
+        require(
+                UrlBuilder.isValid(url),
+                "url",
+                "a URL that starts with http:// or https:// and has a host, but no fragment");
     }
 
     /** Moves the credentials of a URL to a header (RFC 7617). */
-    private static ConnectionSettings withBasicAuth(
-            ConnectionSettings settings, String userInfo, ConfigReader url) {
+    private static ConnectionSettings withBasicAuth(ConnectionSettings settings, String userInfo) {
         var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(settings.headers());
-        if (settings.oauth().isEnabled() || headers.containsKey("authorization")) {
-            throw url.invalidSecret("no credentials beside oauth or an authorization header");
-        }
+        requireSecret(
+                !settings.oauth().isEnabled() && !headers.containsKey("authorization"),
+                "url",
+                "no credentials beside oauth or an authorization header");
         String pair = PercentEncoding.decode(userInfo.contains(":") ? userInfo : userInfo + ":");
         headers.put(
                 "authorization",
@@ -74,15 +81,6 @@ record WebhookSettings(
                 settings.proxy(),
                 settings.connectTimeout(),
                 settings.timeout());
-    }
-
-    /** Reads the method of a link or mapping, in any letter case. */
-    static String readMethod(ConfigReader object, String byDefault) {
-        String method = LetterCase.upper(object.getString(METHOD, byDefault));
-        if (!METHODS.contains(method)) {
-            throw object.invalid(METHOD, "one of " + METHODS);
-        }
-        return method;
     }
 
     /** Omits the secret. */

@@ -125,7 +125,7 @@ final class WebhookSink implements Sink {
         }
         return ClientRequest.of(
                 recordMethod,
-                link.settings().url().append(path).build(),
+                link.url().append(path).build(),
                 headers.build(),
                 record.payloadOrEmpty());
     }
@@ -148,7 +148,7 @@ final class WebhookSink implements Sink {
         headers.set("x-event-id", record.id())
                 .set("x-event-published", Long.toString(record.timestamp()))
                 .set("x-event-timestamp", now);
-        String secret = link.settings().secret();
+        String secret = link.settings().secret().orElse("");
         if (!secret.isEmpty()) {
             headers.set("x-signature", sign(secret, now, record.payloadOrEmpty()));
         }

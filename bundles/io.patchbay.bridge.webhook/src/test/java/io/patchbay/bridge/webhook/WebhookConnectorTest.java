@@ -298,7 +298,7 @@ class WebhookConnectorTest {
     void rejectsInboundMapping() {
         ConfigReader from = ConfigReader.of(Map.of());
 
-        assertThatThrownBy(() -> connector.validateSourceOptions(from))
+        assertThatThrownBy(() -> connector.validateSource(from, from, 1, false))
                 .hasMessageContaining("only sends");
     }
 }

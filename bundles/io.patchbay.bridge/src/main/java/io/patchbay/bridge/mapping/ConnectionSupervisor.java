@@ -244,7 +244,8 @@ public final class ConnectionSupervisor implements AutoCloseable {
                             "open",
                             () -> isClosed || version != expectedVersion,
                             () -> {
-                                Set<String> declared = currentConnector.secretSettings();
+                                Set<String> declared =
+                                        currentConnector.settingTypes().secretNames();
                                 currentExecutor.setSecrets(
                                         new SecretFilter(
                                                 currentSpec.settings(), resolved, declared));

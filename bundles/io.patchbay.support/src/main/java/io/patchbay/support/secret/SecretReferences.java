@@ -39,7 +39,7 @@ public final class SecretReferences {
     private static final Pattern SENSITIVE_KEY =
             Pattern.compile(
                     "(?i)passw|secret|token(?!_path)|credential|jaas|private|authorization|^vars$"
-                            + "|^privkey$|api[-_]?key");
+                            + "|^privkey$|api[-_]?key|keystore\\.key$");
 
     /** Matches the password or sole token before the host of a URL, or a sensitive parameter. */
     private static final Pattern URL_CREDENTIAL =
