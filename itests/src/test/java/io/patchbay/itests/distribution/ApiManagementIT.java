@@ -125,6 +125,49 @@ class ApiManagementIT {
     }
 
     @Test
+    @Exercises(API + "request")
+    void sendsTestRequestAndCutsLongResponse() throws Exception {
+        String request = API + "request";
+        try (Caller admin = router.admin();
+                Caller operator = router.operator()) {
+            admin.result(API + "load", spec("echo", "/echo", "{{request.query_params.a}}"));
+            try {
+                assertThat(
+                                Caller.dict(
+                                        admin.result(
+                                                request,
+                                                Map.of("path", "/echo", "query", "a=b%20c"))))
+                        .containsEntry("status", 200L)
+                        .containsEntry("body", "\"b c\"")
+                        .containsEntry("complete", true);
+                Map<String, Object> large =
+                        Map.of("path", "/echo", "query", "a=" + "x".repeat(70_000));
+                assertThat(Caller.dict(admin.result(request, large)))
+                        .containsEntry("complete", false);
+                assertThat(
+                                Caller.dict(
+                                        admin.result(
+                                                request, Map.of("path", "/echo", "method", "PUT"))))
+                        .containsEntry("status", 405L);
+                assertRejected(
+                        admin,
+                        "bondy.error.invalid_value",
+                        "request",
+                        request,
+                        Map.of("path", "/%"));
+                assertRejected(
+                        operator,
+                        ManagedRouter.NOT_AUTHORIZED,
+                        "",
+                        request,
+                        Map.of("path", "/echo"));
+            } finally {
+                admin.result(API + "delete", "echo");
+            }
+        }
+    }
+
+    @Test
     @Exercises("bondy.quota.usage")
     void appliesQuotasThatOnlyTheMasterRealmCanChange() throws Exception {
         Map<String, Object> call =

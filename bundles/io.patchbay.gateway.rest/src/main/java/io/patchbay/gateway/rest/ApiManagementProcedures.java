@@ -16,6 +16,8 @@ import static io.patchbay.api.management.Schema.object;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
@@ -53,6 +55,7 @@ final class ApiManagementProcedures {
     private static final String PREFIX = "http_gateway.api.";
     private static final String ID = "id";
     private static final String SPEC = "spec";
+    private static final String REQUEST = "request";
     private static final String REVISION = "revision";
     private static final String VERSION = "version";
     private static final String DETAILS = "details";
@@ -125,6 +128,13 @@ final class ApiManagementProcedures {
                         .maxBodyBytes(MAX_DOCUMENT_BYTES)
                         .route("POST /services/validate_api_spec")
                         .handledBy(queued(this::validate)),
+                onMaster(
+                                PREFIX + "request",
+                                "Send a test request to the APIs of this node",
+                                required(REQUEST, TrialExchange.REQUEST))
+                        .returns(TrialExchange.RESPONSE)
+                        .route("POST /services/send_api_request")
+                        .handledBy(this::sendRequest),
                 onMaster(PREFIX + "get", "Get the specification of an API", id)
                         .returns(API_SPEC)
                         .route("GET /api_specs/{api}")
@@ -157,6 +167,20 @@ final class ApiManagementProcedures {
                         .returns(API_REVISION)
                         .route("PUT /api_specs/{api}/revision/{revision}")
                         .handledBy(queued(this::rollback)));
+    }
+
+    private CompletionStage<Payload> sendRequest(ManagementCall call) {
+        ConfigReader document = ConfigReader.of(REQUEST, call.dictArg(REQUEST));
+        TrialExchange.Request request;
+        try {
+            request = SettingsBinder.bind(TrialExchange.Request.class, document);
+            document.rejectUnknownKeys();
+        } catch (ConfigException e) {
+            throw ManagementError.exception(ManagementError.INVALID_VALUE, e.getMessage(), REQUEST);
+        }
+        return new TrialExchange(request)
+                .send(new GatewayRoute(registry::routeTable), call.caller().connection())
+                .thenApply(response -> Payload.of((Object) response));
     }
 
     private ManagementProcedure.Handler queued(ManagementProcedure.Handler handler) {
