@@ -15,9 +15,12 @@ import org.osgi.framework.wiring.BundleWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.sql.Driver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -121,10 +124,29 @@ public final class BundleRunner {
                 () -> {
                     if (timeout != null) {
                         eager.put(Thread.currentThread(), bundle);
+                        loadJdbcDrivers(bundle);
                     }
                     bundle.start(Bundle.START_TRANSIENT);
                 };
         run("activation", bundle, timeout, start);
+    }
+
+    /**
+     * Initializes the bundle's JDBC drivers, which then register themselves. {@code DriverManager}
+     * searches for drivers only once, so it would miss those of an updated or second bundle.
+     */
+    private static void loadJdbcDrivers(Bundle bundle) {
+        try {
+            ClassLoader loader = bundle.adapt(BundleWiring.class).getClassLoader();
+            ServiceLoader.load(Driver.class, loader)
+                    .forEach(driver -> LOG.debug("Loaded JDBC driver {}", driver.getClass()));
+        } catch (ServiceConfigurationError | LinkageError e) {
+            // The bundle may not use the driver.
+            LOG.warn(
+                    "Failed to load a JDBC driver of bundle {}: {}",
+                    bundle.getSymbolicName(),
+                    e.toString());
+        }
     }
 
     /** Stops a bundle. It is stopped even if its activator throws an exception. */
