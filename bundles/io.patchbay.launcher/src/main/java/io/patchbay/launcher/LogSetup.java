@@ -16,6 +16,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAware;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.LifeCycle;
+import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 
 import java.nio.charset.StandardCharsets;
@@ -123,6 +124,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
         var trigger = new SizeBasedTriggeringPolicy<ILoggingEvent>();
         trigger.setMaxFileSize(new FileSize(settings.fileSizeBytes()));
+        trigger.setCheckIncrement(Duration.buildBySeconds(1)); // the default is a minute
         appender.setTriggeringPolicy(start(trigger));
 
         var rotation = new FixedWindowRollingPolicy();
