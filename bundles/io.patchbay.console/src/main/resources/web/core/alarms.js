@@ -14,6 +14,7 @@ const PROBLEM_PAGES = {
   authorizer_missing: 'bundles',
   bridge_link_down: 'bridges',
   bridge_mapping_blocked: 'bridges',
+  relay_down: 'relays',
   bundle_failed: 'bundles',
   node_unreachable: 'cluster',
   restart_required: 'bundles',

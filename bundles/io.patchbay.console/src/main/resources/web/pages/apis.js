@@ -5,6 +5,7 @@ import { realms } from '../core/realms.js';
 import { Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
 import { badge, button, emptyState, iconButton, loaded, mono, status, withNote } from '../ui/elements.js';
+import { Form } from '../ui/form.js';
 import { confirmDialog, jsonDialog, showDialog, toast, toastFailure } from '../ui/overlays.js';
 import { filteredTable, table } from '../ui/table.js';
 
@@ -16,7 +17,14 @@ const EXAMPLE = {
   versions: {
     '1.0': {
       base_path: '/hello',
-      paths: { '/sessions': { get: { action: { type: 'wamp_call', procedure: 'wamp.session.count' } } } },
+      paths: {
+        '/sessions': {
+          get: {
+            action: { type: 'wamp_call', procedure: 'wamp.session.count' },
+            response: { on_result: { body: { sessions: '{{action.result.args |> head}}' } } },
+          },
+        },
+      },
     },
   },
 };
@@ -86,7 +94,39 @@ function routesOf({ servers, paths = {} }) {
     .map((method) => ({ method: method.toUpperCase(), url: base + template, summary: item[method].summary })));
 }
 
-function showRoutes({ id }) {
+function responseView({ status: code, headers, body, complete }) {
+  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\n`).join('');
+  return html`
+    <div class="response" role="status">
+      ${withNote(status(`Status ${code}`, code < 400 ? 'success' : 'danger'), !complete && 'Only the start of the body is shown.')}
+      <pre class="json" tabindex="0">${lines}${'\n'}${body}</pre>
+    </div>`;
+}
+
+function showTestRequest(row, route) {
+  let response = null;
+  const hasBody = ['POST', 'PUT', 'PATCH'].includes(route.method);
+  const form = new Form([
+    { name: 'path', label: 'Path', value: route.url, isRequired: true, isHalfWidth: true },
+    { name: 'query', label: 'Query', placeholder: 'limit=10', isHalfWidth: true },
+    { name: 'headers', label: 'Headers', type: 'json', value: hasBody ? { 'content-type': 'application/json' } : undefined,
+      placeholder: '{"authorization": "Bearer …"}' },
+    { name: 'body', label: 'Body', type: 'textarea', when: () => hasBody },
+    { name: 'host', label: 'Host', value: /^[a-z\d][a-z\d.-]*$/i.test(row.host ?? '') ? row.host : 'localhost',
+      isHalfWidth: true, isAdvanced: true },
+    { name: 'scheme', label: 'Scheme', type: 'select', options: ['https', 'http'], isHalfWidth: true, isAdvanced: true },
+  ], async (values) => {
+    response = null;
+    response = await api.post('/services/send_api_request', { ...values, method: route.method });
+  });
+  const intro = html`<p>The request has its real effect. It comes from your address, without your login.</p>`;
+  const secondary = button('Routes', 'arrow-left', () => showRoutes(row), 'default');
+  showDialog(`${route.method} ${route.url}`,
+    () => html`${form.view('Send', { intro, secondary })}${response ? responseView(response) : nothing}`, true);
+}
+
+function showRoutes(row) {
+  const { id } = row;
   const routes = new Resource(async () => {
     const { versions } = await api.get(path`/api_specs/${id}`);
     const exports = (versions ? Object.keys(versions) : [null]).map((version) => api.get(path`/api_specs/${id}/openapi`, { version }));
@@ -98,6 +138,7 @@ function showRoutes({ id }) {
       { title: 'Method', cell: (route) => badge(route.method) },
       { title: 'Path', cell: (route) => withNote(mono(route.url), route.summary) },
     ],
+    actions: (route) => iconButton(`Test ${route.method} ${route.url}`, 'send', () => showTestRequest(row, route)),
     empty: emptyState('signpost-split', 'No routes'),
   };
   routes.load();

@@ -9,6 +9,11 @@ const TARGET_MEMBERS = ['username', 'usernames', 'name', 'id', 'roles', 'uri', '
 
 const target = (entry) => TARGET_MEMBERS.flatMap((member) => entry[member] ?? []).join(', ') || '–';
 
+/** An entry of the deployer has an event, such as bondy.bundle.rejected, instead of a user, procedure and outcome. */
+function outcomeOf({ event, outcome = event?.split('.').at(-1) }) {
+  return badge(outcome, ['done', 'installed', 'updated', 'removed'].includes(outcome) ? 'success' : 'warning');
+}
+
 const ENTRIES = {
   title: 'Latest changes',
   member: 'entries',
@@ -16,10 +21,10 @@ const ENTRIES = {
   key: (entry) => JSON.stringify(entry),
   columns: [
     { title: 'Time', cell: (entry) => withNote(dateTime(entry.time), truncated(entry.node)) },
-    { title: 'User', cell: (entry) => withNote(truncated(entry.authid), entry.remote) },
-    { title: 'Procedure', cell: (entry) => mono(entry.procedure) },
-    { title: 'Object', cell: (entry) => withNote(truncated(target(entry)), entry.target_realm) },
-    { title: 'Outcome', cell: ({ outcome }) => badge(outcome, outcome === 'done' ? 'success' : 'warning') },
+    { title: 'User', cell: (entry) => withNote(truncated(entry.authid ?? '–'), entry.remote?.replace(/^.*\//, '')) },
+    { title: 'Operation', cell: (entry) => mono(entry.procedure ?? entry.event) },
+    { title: 'Object', cell: (entry) => withNote(truncated(target(entry)), entry.target_realm ?? entry.version) },
+    { title: 'Outcome', cell: outcomeOf },
   ],
   actions: (entry) =>
     iconButton(`Show the entry of ${entry.time}`, 'info-circle', () => showDialog('Audit entry', () => jsonBlock(entry))),

@@ -8,57 +8,61 @@ import { Resource } from '../core/resource.js';
 import { link } from '../core/router.js';
 import { html } from '../core/view.js';
 import { badge, button, card, emptyState, iconButton, loaded, mono, status, withNote } from '../ui/elements.js';
-import { confirmDialog, formDialog, jsonDialog, toastFailure } from '../ui/overlays.js';
+import { confirmDialog, formDialog, toastFailure } from '../ui/overlays.js';
+import { SettingFields } from '../ui/settings.js';
 import { table } from '../ui/table.js';
 import { MATCH_POLICIES } from './grants.js';
 import { editMapping, lag, mappingState, removeMapping, route, setPaused } from './mapping.js';
 
-const CONNECTOR_PREFIX = 'BridgeConnector:';
-/** The connectors whose sources take their topics from the option "topics". */
-const TOPIC_CONNECTORS = ['kafka', 'mqtt'];
 const OUTBOUND = 'WAMP to broker';
 const INBOUND = 'Broker to WAMP';
 
-/** The setting that holds the address, for each connector that ships with Patchbay. */
-const ADDRESS_FIELDS = {
-  http: { name: 'url', label: 'URL', placeholder: 'https://erp.example.com/hooks' },
-  mqtt: { name: 'endpoint', label: 'Broker', placeholder: 'localhost:1883' },
-  kafka: { name: 'endpoints', label: 'Brokers', placeholder: 'localhost:9092' },
-};
+const SECRETS_HINT = 'Refer to secrets as $[secret:NAME] or $[env:NAME].';
+
+const connectors = new Resource(() => api.get('/bridge_connectors'));
+
+const connectorOf = (row) => connectors.data?.find(({ name }) => name === row.connector);
+
+async function loadConnectors() {
+  await connectors.load();
+  if (connectors.error) {
+    throw connectors.error;
+  }
+  return connectors.data;
+}
 
 async function addLink() {
-  const connectors = (await api.get('/bundles'))
-    .flatMap((bundle) => bundle.provides ?? [])
-    .filter((service) => service.startsWith(CONNECTOR_PREFIX))
-    .map((service) => service.slice(CONNECTOR_PREFIX.length));
+  const settings = new Map((await loadConnectors()).map(({ name, link: declared }) =>
+    [name, new SettingFields(name, declared, { when: (input) => input.connector === name })]));
   formDialog({
     title: 'Add a link',
-    text: html`A link connects to a broker or webhook. Further connectors are <a href=${link('features')}>features</a>.`,
+    text: html`A link connects to a broker or webhook. Further connectors are <a href=${link('features')}>features</a>.
+      ${SECRETS_HINT}`,
     submitLabel: 'Add',
     fields: [
       { name: 'name', label: 'Name', isRequired: true, isHalfWidth: true },
-      { name: 'connector', label: 'Connector', type: 'select', options: [...new Set(connectors)].sort(),
-        isRequired: true, isHalfWidth: true },
-      ...Object.entries(ADDRESS_FIELDS).map(([connector, field]) =>
-        ({ ...field, isRequired: true, when: (input) => input.connector === connector })),
-      { name: 'settings', label: 'Other settings', type: 'json', placeholder: '{"timeout": "10s"}',
-        help: 'Refer to secrets as $[secret:NAME] or $[env:NAME].' },
+      { name: 'connector', label: 'Connector', type: 'select', options: [...settings.keys()], isRequired: true, isHalfWidth: true },
+      ...[...settings.values()].flatMap(({ fields }) => fields),
     ],
-    action: async ({ settings, ...definition }) => {
-      await api.post('/bridge_links', { ...settings, ...definition });
-      return `Added link ${definition.name}.`;
+    action: async (values) => {
+      const { name, connector } = values;
+      await api.post('/bridge_links', { ...settings.get(connector).read(values), name, connector });
+      return `Added link ${name}.`;
     },
   });
 }
 
-function editLink({ error, ...definition }) {
-  jsonDialog({
-    title: `Edit link ${definition.name}`,
-    text: 'Secrets that are shown as *** keep their values.',
-    value: definition,
-    action: async (edited) => {
-      await api.put(path`/bridge_links/${definition.name}`, edited);
-      return `Updated link ${definition.name}.`;
+/** Without its connector, the settings of a link are unknown and can be edited only as JSON. */
+function editLink({ error, name, connector, ...document }) {
+  const declared = connectorOf({ connector })?.link ?? [{ key: '', type: 'object', description: '' }];
+  const settings = new SettingFields(connector, declared, { document });
+  formDialog({
+    title: `Edit link ${name}`,
+    text: `Hidden secrets keep their values. ${SECRETS_HINT}`,
+    fields: settings.fields,
+    action: async (values) => {
+      await api.put(path`/bridge_links/${name}`, { ...settings.read(values), name, connector });
+      return `Updated link ${name}.`;
     },
   });
 }
@@ -72,32 +76,34 @@ async function removeLink({ name }) {
   });
 }
 
-function toMapping({ name, bridge, direction, realm, topic, match, target, source, from }) {
+function toMapping({ name, bridge, direction, realm, topic, match, target }, options) {
   return direction === OUTBOUND
-    ? { name, bridge, match: { realm, topic, options: { match } }, action: { topic: target || undefined } }
-    : { name, bridge, from: from ?? { topics: source, encoding: 'json' }, action: { type: 'wamp_publish', realm, topic } };
+    ? { name, bridge, match: { realm, topic, options: { match } }, action: { topic: target || undefined, options } }
+    : { name, bridge, from: { encoding: 'json', ...options }, action: { type: 'wamp_publish', realm, topic } };
 }
 
 async function addMapping() {
-  const [links] = await Promise.all([api.get('/bridge_links'), realms.load()]);
+  const [links] = await Promise.all([api.get('/bridge_links'), realms.load(), loadConnectors()]);
   if (links.length === 0) {
     await addLink();
     return;
   }
   const isOutbound = (input) => input.direction === OUTBOUND;
-  const hasTopics = (input) => TOPIC_CONNECTORS.includes(links.find(({ name }) => name === input.bridge).connector);
+  const linkOf = (input) => links.findIndex(({ name }) => name === input.bridge);
+  const optionsOfLinks = (kind, parent, direction) => links.map((row, index) =>
+    new SettingFields(`${kind}${index}`, connectorOf(row)?.[kind] ?? [],
+      { parent, when: (input) => input.direction === direction && linkOf(input) === index }));
+  const sources = optionsOfLinks('source', ['from'], INBOUND);
+  const sinks = optionsOfLinks('sink', ['action', 'options'], OUTBOUND);
   formDialog({
     title: 'Add a mapping',
-    text: 'To add filters, keys or retry settings, edit the mapping afterwards.',
+    text: 'Records from a broker are decoded as JSON. To add filters, keys or retry settings, edit the mapping afterwards.',
     submitLabel: 'Add',
     fields: [
-      { name: 'direction', label: 'Direction', type: 'tabs', options: [OUTBOUND, INBOUND] },
+      { name: 'direction', label: 'Direction', member: 'from', type: 'tabs', options: [OUTBOUND, INBOUND] },
       { name: 'name', label: 'Name', isRequired: true, isHalfWidth: true },
       { name: 'bridge', label: 'Link', type: 'select', options: links.map(({ name }) => name), isHalfWidth: true },
-      { name: 'source', label: 'Broker topic', member: 'from/topics', isRequired: true,
-        when: (input) => !isOutbound(input) && hasTopics(input), help: 'Its records are decoded as JSON.' },
-      { name: 'from', label: 'Source options', type: 'json', value: { topic: 'orders', encoding: 'json' }, rows: 4,
-        isRequired: true, when: (input) => !isOutbound(input) && !hasTopics(input), help: 'The connector defines the keys.' },
+      ...sources.flatMap(({ fields }) => fields),
       { name: 'realm', label: 'Realm', type: realms.data ? 'select' : 'text', value: selectRealm(),
         options: realms.data?.map(({ uri }) => uri) },
       { name: 'topic', label: 'WAMP topic', member: 'match/topic', placeholder: 'com.example.orders',
@@ -106,9 +112,11 @@ async function addMapping() {
         isHalfWidth: true, when: isOutbound },
       { name: 'target', label: 'Broker topic or URL path', member: 'action/topic', when: isOutbound,
         help: 'By default, the topic of the event.' },
+      ...sinks.flatMap(({ fields }) => fields),
     ],
     action: async (values) => {
-      await api.post('/bridges', toMapping(values));
+      const options = (isOutbound(values) ? sinks : sources)[linkOf(values)].read(values);
+      await api.post('/bridges', toMapping(values, options));
       return `Added mapping ${values.name}.`;
     },
   });
@@ -156,7 +164,7 @@ const LINKS = {
     { title: 'Link', cell: (row) => html`<strong>${row.name}</strong>` },
     { title: 'State', cell: linkState },
     { title: 'Connector', cell: (row) => badge(row.connector) },
-    { title: 'Address', cell: (row) => mono(String(row[ADDRESS_FIELDS[row.connector]?.name] ?? '–')) },
+    { title: 'Address', cell: (row) => mono(String(row[connectorOf(row)?.link[0]?.key] ?? '–')) },
   ],
   actions: (row) => html`
     ${iconButton(`Remove link ${row.name}`, 'trash', () => removeLink(row).catch(toastFailure))}
@@ -173,7 +181,7 @@ export const bridgesPage = {
     const mappings = new Resource(loadMappings);
     const links = new Resource(() => api.get('/bridge_links'));
     return {
-      resources: [mappings, links],
+      resources: [mappings, links, connectors],
       isLive: true,
       actions: () => html`
         ${button('Add link', 'plus-lg', () => addLink().catch(toastFailure), 'default')}

@@ -3,7 +3,7 @@
 import { api, path } from '../core/api.js';
 import { Resource } from '../core/resource.js';
 import { html, nothing, update } from '../core/view.js';
-import { badges, button, emptyState, iconButton, mono, status, withNote } from '../ui/elements.js';
+import { badges, button, emptyState, iconButton, mono, status, withNote, wrapped } from '../ui/elements.js';
 import { confirmDialog, formDialog, perform } from '../ui/overlays.js';
 import { filteredTable } from '../ui/table.js';
 
@@ -66,10 +66,10 @@ const BUNDLES = {
   key: (bundle) => `${bundle.name} ${bundle.source} ${bundle.sha256}`,
   text: (bundle) => `${bundle.name} ${bundle.state} ${bundle.provides ?? ''}`,
   columns: [
-    { title: 'Bundle', cell: (bundle) => withNote(html`<strong>${bundle.name}</strong>`, bundle.source) },
+    { title: 'Bundle', cell: (bundle) => wrapped(withNote(html`<strong>${bundle.name}</strong>`, bundle.source)) },
     { title: 'Version', cell: (bundle) => mono(bundle.version ?? '–') },
     { title: 'State', cell: (bundle) =>
-      withNote(status(bundle.state, LEVELS[bundle.state] ?? 'secondary'), failureReason(bundle)) },
+      wrapped(withNote(status(bundle.state, LEVELS[bundle.state] ?? 'secondary'), failureReason(bundle))) },
     { title: 'Provides', cell: (bundle) => badges(bundle.provides) },
   ],
   empty: emptyState('box-seam', 'No bundles'),

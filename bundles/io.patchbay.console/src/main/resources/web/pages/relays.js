@@ -75,6 +75,7 @@ const RELAYS = {
   noun: 'relay',
   key: (relay) => relay.name,
   text: (relay) => `${relay.name} ${relay.endpoint} ${relay.status}`,
+  isDense: true,
   columns: [
     { title: 'Relay', cell: (relay) => withNote(html`<strong>${relay.name}</strong>`, mono(relay.endpoint)) },
     { title: 'State', cell: (relay) => withNote(state(relay.status), relay.node && `on node ${relay.node}`) },

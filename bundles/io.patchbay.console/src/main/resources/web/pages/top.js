@@ -5,7 +5,7 @@ import { ALL_REALMS } from '../core/realms.js';
 import { link } from '../core/router.js';
 import { Report, trafficPath } from '../core/traffic.js';
 import { html, nothing } from '../core/view.js';
-import { badge, emptyState, iconLink, mono, truncated, withNote } from '../ui/elements.js';
+import { badge, emptyState, iconLink, mono, truncated, withNote, wrapped } from '../ui/elements.js';
 import { origin, reportCard } from '../ui/report.js';
 import { sessionLink } from './routing.js';
 
@@ -71,7 +71,7 @@ export const topUrisPage = {
   open({ realm, sort = 'rate', kind, search }) {
     const report = new Report(`${trafficPath(realm)}/uris`, { sort, kind, search, limit: LIMIT });
     const name = (row) => withNote(
-      withNote(mono(row.uri), realm === ALL_REALMS ? `${row.kind} in ${row.realm}` : row.kind),
+      withNote(wrapped(mono(row.uri)), realm === ALL_REALMS ? `${row.kind} in ${row.realm}` : row.kind),
       row.last_error && `Last error: ${row.last_error}`,
       'danger-emphasis');
     const spec = {

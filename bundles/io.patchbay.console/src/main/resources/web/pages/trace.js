@@ -5,7 +5,7 @@ import { integer, time } from '../core/format.js';
 import { realmPath } from '../core/realms.js';
 import { Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
-import { alert, badge, button, card, emptyState, mono, status, truncated, withNote } from '../ui/elements.js';
+import { alert, badge, button, card, emptyState, mono, status, truncated, withNote, wrapped } from '../ui/elements.js';
 import { FieldError, Form } from '../ui/form.js';
 import { perform } from '../ui/overlays.js';
 import { unansweredWarning } from '../ui/report.js';
@@ -98,11 +98,12 @@ function stepTable(realm) {
       { title: 'Step', cell: ({ step }) => badge(step, LEVELS[step]) },
       { title: 'Client', cell: ({ session, authid }) =>
         (session ? withNote(sessionLink({ realm, session }, truncated(authid ?? '–')), session) : authid ?? '–') },
-      { title: 'URI', cell: (step) => withNote(mono(step.uri ?? '–'), request(step)) },
+      { title: 'URI', cell: (step) => withNote(wrapped(mono(step.uri ?? '–')), request(step)) },
       { title: 'Peer', cell: (step) => peer(realm, step) },
-      { title: 'Detail', cell: ({ detail, payload }) => html`
-        <span class="text-break">${detail}</span>${payload ? html`<div class="payload mono text-break">${payload}</div>` : nothing}` },
+      { title: 'Detail', cell: ({ detail, payload }) =>
+        wrapped(html`${detail}${payload ? html`<div class="payload mono">${payload}</div>` : nothing}`) },
     ],
+    isDense: true,
     empty: emptyState('activity', 'No steps yet', 'Repeat the request while the trace runs.'),
   };
 }

@@ -35,6 +35,11 @@ export function truncated(text) {
   return html`<div class="truncated text-truncate" title=${text}>${text}</div>`;
 }
 
+/** A table cell whose long words, such as URIs, break instead of widening the table. */
+export function wrapped(content) {
+  return html`<div class="wrapped">${content}</div>`;
+}
+
 /** A value with a smaller second line. */
 export function withNote(value, note, level = 'body-secondary') {
   return html`${value}${note ? html`<div class="note text-${level}">${note}</div>` : nothing}`;

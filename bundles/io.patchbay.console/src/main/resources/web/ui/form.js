@@ -18,7 +18,10 @@ export class FieldError extends Error {
 /** Attributes an error of the router to the field for the invalid member, if there is one. */
 function locate(error, fields) {
   const [, pointer, problem] = INVALID_MEMBER.exec(error.message) ?? [];
-  const field = pointer && fields.find(({ name, member = name }) => `${pointer}/`.startsWith(`/${member}/`));
+  const pathOf = ({ name, member = name }) => `/${member}/`;
+  const enclosing = fields.filter((field) => `${pointer}/`.startsWith(pathOf(field)))
+    .sort((a, b) => pathOf(b).length - pathOf(a).length);
+  const field = enclosing[0] ?? fields.find((nested) => pathOf(nested).startsWith(`${pointer}/`));
   return field ? new FieldError(field.name, `${field.label} ${problem}`) : error;
 }
 
@@ -52,9 +55,9 @@ function parseInput({ name, type, label }, input) {
  * The fields of a form, their current input and the state of its submission.
  *
  * A field has a name and a label. Optional properties are type (text, password, list, json, select,
- * tabs, checks, switch or file), value, options, help, placeholder, rows, autocomplete, isRequired,
- * isHalfWidth, hasFocus, member (its path in the request, by default its name), and when, a predicate
- * on the current input that shows or hides the field.
+ * textarea, tabs, checks, switch or file), value, options, help, placeholder, rows, autocomplete, isRequired,
+ * isHalfWidth, isAdvanced (folded away at first), hasFocus, member (its path in the request, by default
+ * its name), and when, a predicate on the current input that shows or hides the field.
  */
 export class Form {
   input;
@@ -86,6 +89,7 @@ export class Form {
     }
     this.isBusy = false;
     update();
+    queueMicrotask(() => this.#showInvalidField());
   }
 
   view(submitLabel, { intro = nothing, secondary = nothing, style = 'primary' } = {}) {
@@ -94,10 +98,17 @@ export class Form {
       this.submit();
     };
     const visible = this.#visibleFields();
+    const group = (isMember) => html`
+      <div class="fields">
+        ${this.#fields.filter(isMember).map((field) => (visible.includes(field) ? this.#field(field) : nothing))}
+      </div>`;
     return keyed(this.#id, html`
       <form @submit=${onSubmit}>
         ${intro}
-        <div class="fields">${this.#fields.map((field) => (visible.includes(field) ? this.#field(field) : nothing))}</div>
+        ${group((field) => !field.isAdvanced)}
+        ${visible.some((field) => field.isAdvanced)
+          ? html`<details class="advanced"><summary>More settings</summary>${group((field) => field.isAdvanced)}</details>`
+          : nothing}
         ${this.error && !visible.some(({ name }) => name === this.error.field) ? alert(sentence(this.error.message)) : nothing}
         <div class="form-buttons">
           ${secondary}
@@ -107,6 +118,12 @@ export class Form {
           </button>
         </div>
       </form>`);
+  }
+
+  #showInvalidField() {
+    const control = this.error?.field && document.getElementById(`${this.#id}-${this.error.field}`);
+    control?.closest('details')?.toggleAttribute('open', true);
+    control?.focus();
   }
 
   #visibleFields() {
@@ -182,8 +199,10 @@ export class Form {
         return html`
           <select id=${id} name=${field.name} class="form-select" aria-describedby=${helpId}
             ?required=${field.isRequired} @input=${onInput}>
-            ${field.options.map((option) => html`<option .value=${option} ?selected=${option === value}>${option}</option>`)}
+            ${field.options.map((option) => html`
+              <option .value=${option} ?selected=${option === value}>${option || field.placeholder}</option>`)}
           </select>`;
+      case 'textarea':
       case 'json':
         return html`
           <textarea id=${id} name=${field.name} class="form-control mono" rows=${field.rows ?? 3} spellcheck="false"

@@ -222,7 +222,9 @@ class ConsoleIT {
         webhook.start();
         try {
             user.visit("Bridges").click("Add link").fill("Name", "erp").fill("Connector", "http");
+            user.fill("URL", "ftp://erp").click("Add").sees("URL is").checkAccessibility();
             user.fill("URL", "http://127.0.0.1:" + webhook.getAddress().getPort()).submit("Add");
+            user.click("Edit link erp").submit("Save");
             user.click("Add mapping").fill("Name", "orders").fill("Realm", "realm1");
             user.fill("WAMP topic", "com.orders").submit("Add").sees("com.orders in realm1");
             user.sees("Running").click("Pause orders").sees("→ erp Paused");
@@ -268,6 +270,9 @@ class ConsoleIT {
         user.click("Edit com.example.hello").submit("Save").sees("Active realm1 2 ");
         user.click("Show the revisions of com.example.hello").click("Roll back to revision 1");
         user.submit("Roll back").sees("Active realm1 3 ").checkAccessibility();
+        user.click("Show the routes of com.example.hello").click("Test GET /hello/sessions");
+        user.fill("Path", "hello").click("Send").sees("Path is");
+        user.fill("Path", "/hello/sessions").click("Send").sees("Status 200").checkAccessibility();
     }
 
     @Test
