@@ -58,6 +58,20 @@ record DurableSubscription(
         return fields;
     }
 
+    /** Encodes the successor of a stored record, with the fields that a newer release has added. */
+    byte[] encodeReplacing(byte[] stored) {
+        var fields = new LinkedHashMap<Object, Object>();
+        try {
+            if (Json.readUntrusted(stored) instanceof Map<?, ?> previous) {
+                fields.putAll(previous);
+            }
+        } catch (InvalidJsonException e) {
+            // A malformed record has nothing to preserve.
+        }
+        fields.putAll(toJson());
+        return Json.write(fields);
+    }
+
     boolean isFor(ReadRequest request) {
         return match.equals(request.match().wireName()) && topic.equals(request.topic().toString());
     }

@@ -55,13 +55,7 @@ final class DurableSubscriptions {
     private volatile long expired;
 
     /** A change of a record; a deletion if the value is {@code null}. */
-    private record Write(@Nullable DurableSubscription value, CompletableFuture<Void> stored) {
-        Change toChange(String key) {
-            return value == null
-                    ? Change.remove(MAP, key)
-                    : Change.put(MAP, key, Json.write(value.toJson()));
-        }
-    }
+    private record Write(@Nullable DurableSubscription value, CompletableFuture<Void> stored) {}
 
     DurableSubscriptions(Store store, LogContext context) {
         this.store = store;
@@ -107,8 +101,12 @@ final class DurableSubscriptions {
         if (write != null) {
             return Optional.ofNullable(write.value);
         }
+        return stored(key).flatMap(DurableSubscription::decode);
+    }
+
+    private Optional<byte[]> stored(String key) {
         try {
-            return store.map(MAP).get(key).flatMap(DurableSubscription::decode);
+            return store.map(MAP).get(key);
         } catch (CorruptRecordException e) {
             return Optional.empty(); // the reader gets a gap, as after an expiry
         }
@@ -249,13 +247,22 @@ final class DurableSubscriptions {
         List<Change> changes =
                 pending.entrySet().stream()
                         .filter(entry -> entry.getValue().stored == stored)
-                        .map(entry -> entry.getValue().toChange(entry.getKey()))
+                        .map(entry -> toChange(entry.getKey(), entry.getValue().value))
                         .toList();
         isCommitting = !changes.isEmpty();
         if (isCommitting) {
             nextCommit = new CompletableFuture<>();
             store.commit(changes).whenComplete((done, failure) -> onCommitted(stored, failure));
         }
+    }
+
+    private Change toChange(String key, @Nullable DurableSubscription value) {
+        if (value == null) {
+            return Change.remove(MAP, key);
+        }
+        byte[] record =
+                stored(key).map(value::encodeReplacing).orElseGet(() -> Json.write(value.toJson()));
+        return Change.put(MAP, key, record);
     }
 
     /** Runs on the thread of the store, because that of the logs may have stopped. */

@@ -5,6 +5,8 @@ import static io.patchbay.eventlog.SimulatedCluster.LOG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
@@ -15,6 +17,9 @@ import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.RecordMap;
+import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -546,6 +552,43 @@ class EventLogServiceTest {
             }
         }
         assertThat(ids(read(a, start))).containsExactly(1L);
+    }
+
+    @Test
+    void readsFrozenDurableSubscription() throws Exception {
+        startCluster(1, 100, false);
+        SubscriptionName name = subscription("billing");
+        publish(a, 1);
+        await(a.read(read(a, start).position(), 1, name));
+        var frozen = new FrozenSamples("history-subscriptions");
+        frozen.updateOnRequest(() -> FrozenSamples.samplesOf(cluster.store));
+
+        for (Map<String, byte[]> samples : frozen.ofSupportedVersions()) {
+            RecordMap records = FrozenSamples.storeOf(samples).map(DurableSubscriptions.MAP);
+            assertThat(
+                            records.get(DurableSubscriptions.keyOf(name))
+                                    .flatMap(DurableSubscription::decode)
+                                    .map(DurableSubscription::name))
+                    .contains("billing");
+        }
+    }
+
+    @Test
+    void preservesUnknownFieldsOfDurableSubscription() {
+        startCluster(1, 100, false);
+        SubscriptionName name = subscription("billing");
+        String key = DurableSubscriptions.keyOf(name);
+        Supplier<String> stored =
+                () -> new String(cluster.store.map(DurableSubscriptions.MAP).get(key).get(), UTF_8);
+        await(a.read(start, 1, name));
+        String newer = stored.get().replace("{", "{\"newer\":1,");
+        cluster.store.commit(
+                List.of(Change.put(DurableSubscriptions.MAP, key, newer.getBytes(UTF_8))));
+        publish(a, 1);
+
+        await(a.read(read(a, start).position(), 1, name));
+
+        assertThat(stored.get()).isNotEqualTo(newer).contains("\"newer\":1");
     }
 
     @Test

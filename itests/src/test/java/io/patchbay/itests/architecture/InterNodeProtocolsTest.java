@@ -30,27 +30,19 @@ class InterNodeProtocolsTest {
 
     /** The name of the frozen samples that cover each protocol. */
     private static final Map<String, String> SAMPLES =
-            Map.of(
-                    "handshake and link",
-                    "link",
-                    "membership and gossip",
-                    "swim",
-                    "routing",
-                    "routes",
-                    "management queries",
-                    "routes",
-                    "replication",
-                    "replica",
-                    "replicated records",
-                    "records",
-                    "bridge failover",
-                    "bridges",
-                    "event history",
-                    "eventlog",
-                    "bundle inventory",
-                    "bundles",
-                    "election of relays and bridge shards",
-                    "election");
+            Map.ofEntries(
+                    Map.entry("handshake and link", "link"),
+                    Map.entry("membership and gossip", "swim"),
+                    Map.entry("routing", "routes"),
+                    Map.entry("management queries", "routes"),
+                    Map.entry("replication", "replica"),
+                    Map.entry("replicated records", "records"),
+                    Map.entry("bridge failover", "bridges"),
+                    Map.entry("event history", "eventlog"),
+                    Map.entry("bundle inventory", "bundles"),
+                    Map.entry("events in the history", "history-events"),
+                    Map.entry("durable subscriptions", "history-subscriptions"),
+                    Map.entry("election of relays and bridge shards", "election"));
 
     @Test
     void freezesEveryProtocolInEverySupportedVersion() throws IOException {

@@ -31,7 +31,15 @@ class RollingUpgradeIT {
     private static final String SKIPPED = "patchbay_cluster_unknown_skipped_total";
     private static final String USERS = "/realms/com.upgraded/users";
     private static final List<String> PROTOCOLS =
-            List.of("link", "swim", "gossip", "routes", "replica", "bridges", "bundles");
+            List.of(
+                    "link",
+                    "swim",
+                    "gossip",
+                    "routes",
+                    "replica",
+                    "bridges",
+                    "bundles",
+                    "eventlog");
 
     @TempDir private Path folder;
     private final List<RouterProcess> nodes = new ArrayList<>();
