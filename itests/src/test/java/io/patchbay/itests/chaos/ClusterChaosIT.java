@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -89,7 +91,9 @@ class ClusterChaosIT {
                 cluster.injectTransientFaults(DURATION.dividedBy(3), streams::awaitDelivery);
             }
             assertThat(violations.all()).as("violations under transient faults").isEmpty();
-            revokeWhileNodeIsDown(cluster, credentials);
+            try (var probe = new RouteProbe(cluster.addresses(), 1, history)) {
+                revokeWhileNodeIsDown(cluster, credentials, probe);
+            }
             cluster.isolateBeyondResumeTimeout(NODES - 1);
             try (var streams = new EventStreams(cluster.addresses(), new Violations())) {
                 streams.awaitDelivery();
@@ -125,17 +129,26 @@ class ClusterChaosIT {
         }
     }
 
-    private static void revokeWhileNodeIsDown(ChaosCluster cluster, CredentialWorkload credentials)
+    private static void revokeWhileNodeIsDown(
+            ChaosCluster cluster, CredentialWorkload credentials, RouteProbe probe)
             throws IOException {
         CredentialWorkload.Credential ticket = credentials.issueTicketOn(0);
         eventually().until(() -> credentials.isAnswered(ticket, 1));
         cluster.restartAlone(
                 0,
                 () -> eventually().until(() -> credentials.revoke(ticket, 1)),
-                () ->
-                        await().atMost(RECOVERY_TIMEOUT.multipliedBy(3))
-                                .pollInterval(Duration.ofMillis(20))
-                                .until(() -> credentials.isAnswered(ticket, 0)));
+                () -> {
+                    Runnable lookUp = () -> awaitAnswer(() -> probe.isAnswered(0));
+                    var lookup = CompletableFuture.runAsync(lookUp, Thread::startVirtualThread);
+                    awaitAnswer(() -> credentials.isAnswered(ticket, 0));
+                    lookup.join();
+                });
+    }
+
+    private static void awaitAnswer(Callable<Boolean> request) {
+        await().atMost(RECOVERY_TIMEOUT.multipliedBy(3))
+                .pollInterval(Duration.ofMillis(20))
+                .until(request);
     }
 
     /** Repeats the final reads until the nodes have converged. Earlier violations remain. */
@@ -164,6 +177,7 @@ class ClusterChaosIT {
                         "TOKEN_LOGIN ACCEPTED",
                         "TOKEN_LOGIN REFUSED",
                         "REFRESH ACCEPTED",
+                        "Lookup",
                         "RetainedUpdate",
                         "SubscribeThenCall",
                         "Gap");

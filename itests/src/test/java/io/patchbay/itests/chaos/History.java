@@ -23,6 +23,13 @@ final class History {
     /** A node starts after this time, while it can reach all other nodes. */
     record Rejoin(int node, long time) implements Entry {}
 
+    /**
+     * A session has looked up a procedure whose callee stays connected to another node.
+     *
+     * @param registered the time by which the procedure was registered
+     */
+    record Lookup(int node, long registered, long start, boolean isFound) implements Entry {}
+
     enum Action {
         TICKET_LOGIN,
         TOKEN_LOGIN,

@@ -11,6 +11,7 @@ import io.patchbay.itests.chaos.History.Disconnect;
 import io.patchbay.itests.chaos.History.Entry;
 import io.patchbay.itests.chaos.History.FinalValue;
 import io.patchbay.itests.chaos.History.Gap;
+import io.patchbay.itests.chaos.History.Lookup;
 import io.patchbay.itests.chaos.History.Publication;
 import io.patchbay.itests.chaos.History.Rejoin;
 import io.patchbay.itests.chaos.History.RetainedUpdate;
@@ -67,6 +68,7 @@ final class HistoryChecker {
     static List<Violation> check(List<Entry> entries) {
         var checker = new HistoryChecker(entries);
         checker.checkCredentials();
+        checker.checkRoutes();
         checker.checkRetainedEvents();
         checker.checkStreams();
         return checker.violations;
@@ -121,6 +123,15 @@ final class HistoryChecker {
         return rejoins.stream()
                 .filter(rejoin -> rejoin.node() == node)
                 .anyMatch(rejoin -> from < rejoin.time() && rejoin.time() < to);
+    }
+
+    private void checkRoutes() {
+        for (Lookup lookup : all(Lookup.class)) {
+            if (!lookup.isFound()
+                    && hasRejoined(lookup.node(), lookup.registered(), lookup.start())) {
+                report(Guarantee.NODE_SERVES_ONLY_WHEN_CURRENT, lookup);
+            }
+        }
     }
 
     private void checkRetainedEvents() {

@@ -23,6 +23,7 @@ import io.patchbay.itests.chaos.History.Disconnect;
 import io.patchbay.itests.chaos.History.Entry;
 import io.patchbay.itests.chaos.History.FinalValue;
 import io.patchbay.itests.chaos.History.Gap;
+import io.patchbay.itests.chaos.History.Lookup;
 import io.patchbay.itests.chaos.History.Publication;
 import io.patchbay.itests.chaos.History.Rejoin;
 import io.patchbay.itests.chaos.History.RetainedUpdate;
@@ -94,6 +95,16 @@ class HistoryCheckerTest {
         assertThat(violated(finalUse(1, UNAVAILABLE))).containsExactly(CREDENTIAL_WORKS_EVERYWHERE);
 
         assertThat(violated(use(1, 5, UNAVAILABLE), ATTEMPTED, use(1, 9, REFUSED))).isEmpty();
+    }
+
+    @Test
+    void findsNodeThatServesWithoutTheRoutesOfTheOthers() {
+        var rejoin = new Rejoin(0, 20);
+        assertThat(violated(rejoin, new Lookup(0, 10, 30, false)))
+                .containsExactly(NODE_SERVES_ONLY_WHEN_CURRENT);
+
+        assertThat(violated(rejoin, new Lookup(0, 10, 30, true), new Lookup(0, 25, 30, false)))
+                .isEmpty();
     }
 
     @Test
