@@ -87,7 +87,8 @@ final class LocalHandshakeClient implements HandshakeClient {
     }
 
     private void onTimeout() {
-        abort(WampError.TIMEOUT, "the handshake timed out");
+        // Callers take any other error for wrong credentials, and HTTP clients then discard them.
+        abort(WampError.UNAVAILABLE, "the handshake timed out");
     }
 
     @Override

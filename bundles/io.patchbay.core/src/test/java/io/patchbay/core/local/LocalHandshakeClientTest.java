@@ -98,7 +98,7 @@ class LocalHandshakeClientTest {
 
         kit.advance(Duration.ofSeconds(11));
 
-        assertRejected(joining, WampError.TIMEOUT);
+        assertRejected(joining, WampError.UNAVAILABLE);
     }
 
     @Test
