@@ -124,7 +124,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
         var trigger = new SizeBasedTriggeringPolicy<ILoggingEvent>();
         trigger.setMaxFileSize(new FileSize(settings.fileSizeBytes()));
-        trigger.setCheckIncrement(Duration.buildBySeconds(1)); // the default is a minute
+        // By default, the file grows unchecked for a minute.
+        trigger.setCheckIncrement(Duration.buildByMilliseconds(0));
         appender.setTriggeringPolicy(start(trigger));
 
         var rotation = new FixedWindowRollingPolicy();

@@ -65,6 +65,19 @@ class LogSetupTest {
     }
 
     @Test
+    void rotatesFileDuringBurst() throws IOException {
+        configure("file.limit = 1MiB");
+        var logger = logging.getLogger("io.patchbay.audit");
+
+        for (int i = 0; i < 1500; i++) {
+            logger.info("x".repeat(1000));
+        }
+
+        assertThat(Files.size(base.resolve("log/audit.log"))).isLessThan(1 << 20);
+        assertThat(base.resolve("log/audit.1.log.gz")).exists();
+    }
+
+    @Test
     void supportsJsonFormat() throws IOException {
         configure("format = json");
 
