@@ -67,17 +67,19 @@ public final class BundleAbsenceWatcher implements ListenerRegistration {
 
     private boolean isDeploying() {
         try {
-            return context.getServiceReferences(Deployment.class, null).stream()
-                    .anyMatch(this::isOwnDeployment);
+            // Skips the check of the class space, which is slow if the caller lacks the import.
+            ServiceReference<?>[] deployments =
+                    context.getAllServiceReferences(Deployment.class.getName(), null);
+            return deployments != null && Stream.of(deployments).anyMatch(this::isOwnDeployment);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e); // impossible without a filter
         }
     }
 
-    private boolean isOwnDeployment(ServiceReference<Deployment> reference) {
-        Deployment deployment = context.getService(reference);
+    private boolean isOwnDeployment(ServiceReference<?> reference) {
         try {
-            return deployment != null && symbolicName.equals(deployment.bundle());
+            return context.getService(reference) instanceof Deployment deployment
+                    && symbolicName.equals(deployment.bundle());
         } finally {
             context.ungetService(reference);
         }
