@@ -152,9 +152,13 @@ final class PeerChannel implements ResumableChannelHandler {
         Objects.requireNonNull(announcedCallers.get(caller.id())).forwardedCalls++;
     }
 
+    boolean isAnnounced(RouterSession caller) {
+        return announcedCallers.get(caller.id()) != null;
+    }
+
     /** Sends a caller's session details, unless the peer has them. */
     void announceCaller(Realm realm, RouterSession caller) {
-        if (announcedCallers.get(caller.id()) != null) {
+        if (isAnnounced(caller)) {
             return;
         }
         var announced = new AnnouncedCaller(realm, caller);

@@ -67,7 +67,10 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
 
     @Override
     public void cancel(RouterSession caller, long request, Dict options) {
-        channel.writer.send(realm.clusterName(), caller.id(), new Cancel(request, options));
+        // Calls are aborted in batches, so their caller may have been withdrawn meanwhile.
+        if (channel.isAnnounced(caller)) {
+            channel.writer.send(realm.clusterName(), caller.id(), new Cancel(request, options));
+        }
     }
 
     /**

@@ -133,9 +133,9 @@ public final class PendingInvocations {
         allowLateResponses = true;
     }
 
-    /** Removes all invocations and passes the pending calls to the consumer. */
+    /** Removes all invocations and passes the pending calls to the consumer, many in batches. */
     void drain(Consumer<PendingCall> consumer) {
-        pending.drain(consumer);
-        abandoned.drain(Runnable::run);
+        callee.releaseAll(pending, consumer);
+        callee.releaseAll(abandoned, Runnable::run);
     }
 }

@@ -38,7 +38,7 @@ import java.util.function.UnaryOperator;
 public final class RouterSession implements Session, FlowControlled {
     private static final Logger LOG = LoggerFactory.getLogger(RouterSession.class);
 
-    /** The number of subscriptions or registrations that are released without batching. */
+    /** The number of subscriptions, registrations or calls that are released without batching. */
     private static final int MAX_INLINE_CLEANUP = 1000;
 
     private final long id;
