@@ -59,7 +59,7 @@ final class PeerRealm implements RemoteDealer {
     }
 
     private PeerRoutes newRoutes() {
-        return new PeerRoutes(realm.policy().memory().remoteRoutes(), peerNode.node().name());
+        return new PeerRoutes(realm.policy().memory(), peerNode.node().name());
     }
 
     @Override

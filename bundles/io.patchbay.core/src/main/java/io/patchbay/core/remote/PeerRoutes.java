@@ -1,7 +1,7 @@
 package io.patchbay.core.remote;
 
 import io.patchbay.core.registry.UriPattern;
-import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.RealmMemory;
 
 /**
  * The routes that one peer has advertised in one realm. Reads are thread-safe; writes are confined
@@ -12,9 +12,9 @@ public final class PeerRoutes {
     private final RouteSummary registrations;
     private final RouteDigest digest;
 
-    public PeerRoutes(MemoryBudget budget, String node) {
-        this.subscriptions = new RouteSummary(false, budget, "the subscriptions of node " + node);
-        this.registrations = new RouteSummary(true, budget, "the registrations of node " + node);
+    public PeerRoutes(RealmMemory memory, String node) {
+        this.subscriptions = new RouteSummary(false, memory, "the subscriptions of node " + node);
+        this.registrations = new RouteSummary(true, memory, "the registrations of node " + node);
         this.digest = new RouteDigest();
     }
 

@@ -8,6 +8,7 @@ import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.memory.PressureAction;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -30,6 +31,9 @@ public final class RouteSummary {
     /** The size of a registration, which is larger than that of a subscription. */
     private static final int ROUTE_BYTES = 28;
 
+    /** A summary may use the reserve while it is smaller than this fraction of what is left. */
+    private static final int RESERVE_DIVISOR = 8;
+
     // The positions of a registration's values. A subscription has none.
     private static final int REGISTERED_MICROS = 0;
     private static final int COUNT_AND_POLICY = 1;
@@ -38,8 +42,10 @@ public final class RouteSummary {
     private final FingerprintIndex index;
     private final Map<Long, List<String>> shardKeys;
     private final MemoryBudget budget;
+    private final MemoryBudget reserve;
     private final String owner;
     private final MemoryAccount memory;
+    private final MemoryAccount reserveMemory;
     private long bytes;
     private volatile boolean lacksExact;
     private volatile boolean lacksPatterns;
@@ -48,13 +54,18 @@ public final class RouteSummary {
     private long rejectedExact;
     private long rejectedPatterns;
 
-    RouteSummary(boolean holdsRegistrations, MemoryBudget budget, String owner) {
+    /** How often the estimate of the missing routes has been halved since then. */
+    private int halvings;
+
+    RouteSummary(boolean holdsRegistrations, RealmMemory realm, String owner) {
         this.holdsRegistrations = holdsRegistrations;
         this.index = new FingerprintIndex(holdsRegistrations ? 2 : 0);
         this.shardKeys = new ConcurrentHashMap<>();
-        this.budget = budget;
+        this.budget = realm.remoteRoutes();
+        this.reserve = realm.routeReserve();
         this.owner = owner;
         this.memory = budget.openUnsheddable(owner);
+        this.reserveMemory = reserve.openUnsheddable(owner);
     }
 
     /** Shares the routes of a complete summary and takes over its charge. */
@@ -63,8 +74,10 @@ public final class RouteSummary {
         this.index = previous.index;
         this.shardKeys = previous.shardKeys;
         this.budget = previous.budget;
+        this.reserve = previous.reserve;
         this.owner = previous.owner;
         this.memory = budget.openUnsheddable(owner);
+        this.reserveMemory = reserve.openUnsheddable(owner);
         this.bytes = previous.bytes();
         previous.releaseMemory();
         memory.adjust(bytes);
@@ -181,7 +194,11 @@ public final class RouteSummary {
 
     private void adjust(long delta) {
         bytes += delta;
-        memory.adjust(delta);
+        long returned = Math.clamp(-delta, 0, reserveMemory.bytes());
+        if (returned > 0) {
+            reserveMemory.adjust(-returned);
+        }
+        memory.adjust(delta + returned);
     }
 
     private void onRejected(UriPattern pattern) {
@@ -195,22 +212,25 @@ public final class RouteSummary {
     }
 
     /**
-     * Returns whether there is likely to be room for the routes that did not fit.
+     * Returns whether there is likely to be room for the routes that did not fit. Each call halves
+     * the estimate of missing registrations, because they may all have been withdrawn, and requests
+     * are refused until a refill.
      *
      * @param limit an upper bound of their number, because some may have been withdrawn
      */
     synchronized boolean canRefill(long limit) {
-        long room =
-                holdsRegistrations
-                        ? memory.threshold(Use.STATE) - memory.bytes()
-                        : spareRoom(budget);
-        long missing = Math.min(limit, rejectedExact + rejectedPatterns);
+        long room = holdsRegistrations ? Math.max(ownRoom(), reserveRoom()) : spareRoom(budget);
+        long missing = Math.min(limit, rejectedExact + rejectedPatterns) >> halvings;
+        if (holdsRegistrations && !isComplete() && missing > 1) {
+            halvings++;
+        }
         return !isComplete() && Math.max(1, missing) * ROUTE_BYTES <= room;
     }
 
     synchronized void startRefill() {
         rejectedExact = 0;
         rejectedPatterns = 0;
+        halvings = 0;
     }
 
     synchronized void endRefill() {
@@ -218,7 +238,19 @@ public final class RouteSummary {
         lacksPatterns = rejectedPatterns > 0;
     }
 
+    private long ownRoom() {
+        return memory.threshold(Use.STATE) - memory.bytes();
+    }
+
+    /** Incomplete registrations make a realm refuse requests, which no other realm may cause. */
+    private long reserveRoom() {
+        return (reserve.available(Use.STATE) + reserveMemory.bytes()) / RESERVE_DIVISOR - bytes;
+    }
+
     private boolean tryReserve(UriPattern pattern, long growth) {
+        if (holdsRegistrations && growth > ownRoom() && growth <= reserveRoom()) {
+            return reserveMemory.reserve(growth);
+        }
         // An unknown pattern affects the most calls, so it may take what the threshold leaves.
         boolean hasPriority = holdsRegistrations && pattern.match() != MatchPolicy.EXACT;
         if (hasPriority && growth <= budget.available(Use.STATE)) {
@@ -266,5 +298,6 @@ public final class RouteSummary {
     /** Stops charging the summary. Idempotent. */
     public void releaseMemory() {
         memory.close();
+        reserveMemory.close();
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.core.cluster;
 
+import static io.patchbay.support.concurrent.IncrementalTaskQueue.BATCH_SIZE;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
@@ -23,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -47,7 +50,7 @@ class RemoteRoutesTest {
     }
 
     private MemoryAccount fillRouteBudget() {
-        MemoryAccount account = memory.remoteRoutes().openUnsheddable("the test");
+        MemoryAccount account = memory.routeReserve().openUnsheddable("the test");
         account.reserve(memory.remoteRoutes().limit());
         return account;
     }
@@ -168,16 +171,76 @@ class RemoteRoutesTest {
         assertThat(memory.remoteRoutes().used()).isZero();
     }
 
-    @Test
-    void keepsRoomForSummariesBesideTheCachesOfManyRealms() {
-        memory.setLimit(16 << 20);
-        List<String> realms = IntStream.range(0, 20).mapToObj(i -> "tenant" + i).toList();
+    private void addRealms(List<String> realms) {
         String template = RouterKit.OPEN_REALM.strip().replaceAll("^\\[|]$", "");
         List<String> definitions =
                 Stream.concat(Stream.of(RouterKit.REALM), realms.stream())
                         .map(realm -> template.replace(RouterKit.REALM, realm))
                         .toList();
         IntStream.range(0, 3).forEach(i -> nodes.get(i).realms(definitions.toString()));
+    }
+
+    @Test
+    void acceptsRegistrationsOfSmallRealmWhileAnotherFillsTheBudget() {
+        addRealms(List.of("small"));
+        TestClient remote = nodes.get(2).connect();
+        remote.join("small");
+        TestClient local = node.connect();
+        local.join("small");
+        memory.setLimit(1 << 20);
+        for (int i = 0; i < 5_000; i++) {
+            far.register(URI + i + ".", Dict.of("match", "prefix"));
+        }
+        nodes.settle();
+        long rejected = node.counters().routesRejected.sum();
+        long used = memory.remoteRoutes().used();
+        assertThat(rejected).isPositive();
+
+        remote.register(URI);
+        nodes.settle();
+
+        assertThat(node.counters().routesRejected.sum()).isEqualTo(rejected);
+        local.register("com.example.local");
+        remote.disconnect();
+        nodes.settle();
+        assertThat(memory.remoteRoutes().used()).isEqualTo(used);
+        assertThat(memory.routeReserve().used()).isZero();
+    }
+
+    @Test
+    void failsCallsToUnreachableNodeInBatches() {
+        far.register(URI);
+        nodes.settle();
+        for (int i = 0; i < 5 * BATCH_SIZE; i++) {
+            near.call(URI);
+        }
+        nodes.settle();
+
+        node.channels().forEach(channel -> channel.setSuspended(true));
+        long failed = 0;
+        for (int i = 0; failed == 0 && i < 1_000; i++) {
+            node.loop(i % 3).step();
+            failed =
+                    Stream.generate(near.connection()::pollSent)
+                            .takeWhile(Objects::nonNull)
+                            .count();
+        }
+        assertThat(failed).isBetween(1L, (long) BATCH_SIZE);
+
+        // The remaining batches must not cancel the calls of a caller that the peer has forgotten.
+        near.connection().disconnect();
+        nodes.settle();
+        node.channels().forEach(channel -> channel.setSuspended(false));
+        nodes.settle();
+        assertThat(nodes.get(2).counters().internalErrors.sum()).isZero();
+        assertThat(node.realm().dealer().registrations().find(Uri.of(URI))).isNotNull();
+    }
+
+    @Test
+    void keepsRoomForSummariesBesideTheCachesOfManyRealms() {
+        memory.setLimit(16 << 20);
+        List<String> realms = IntStream.range(0, 20).mapToObj(i -> "tenant" + i).toList();
+        addRealms(realms);
         for (String realm : realms) {
             TestClient callee = nodes.get(2).connect();
             callee.join(realm);
@@ -309,6 +372,25 @@ class RemoteRoutesTest {
         others.close();
 
         node.advance(Duration.ofMinutes(1));
+
+        near.register("com.example.local");
+    }
+
+    @Test
+    void completesRegistrationsAfterTheirWithdrawalWhileSubscriptionsDoNotFit() {
+        memory.setLimit(1 << 20);
+        TestClient passing = nodes.client(2);
+        for (int i = 0; i < 10_000; i++) {
+            far.subscribe(URI + i);
+        }
+        for (int i = 0; i < 3_000; i++) {
+            passing.register(URI + i);
+        }
+        sendRegister("com.example.local", Dict.EMPTY);
+        assertUnavailable();
+
+        passing.disconnect();
+        node.advance(Duration.ofMinutes(2));
 
         near.register("com.example.local");
     }

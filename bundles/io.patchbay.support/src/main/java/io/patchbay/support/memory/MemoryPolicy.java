@@ -87,6 +87,9 @@ public enum MemoryPolicy {
     /** The part of the routes of other nodes that caches called registrations. */
     REMOTE_REGISTRATIONS(Kind.CHARGED, 1, 64),
 
+    /** What realms with few registrations on other nodes may add to full routes. */
+    ROUTE_RESERVE(Kind.CHARGED, 1, 64),
+
     /** The proxies of callers on other nodes. Above this, idle ones are closed. */
     REMOTE_CALLERS(Kind.CHARGED, 1, 16),
 

@@ -49,6 +49,12 @@ public final class NodeMemory {
                     remoteRoutes,
                     () -> MemoryPolicy.REMOTE_REGISTRATIONS.of(limit()),
                     RESERVE_WEIGHT);
+    private final MemoryBudget routeReserve =
+            new MemoryBudget(
+                    "the reserve for registrations of other nodes",
+                    remoteRoutes,
+                    () -> MemoryPolicy.ROUTE_RESERVE.of(limit()),
+                    RESERVE_WEIGHT);
     private final Map<Uri, WeakReference<RealmMemory>> realms = new ConcurrentHashMap<>();
     private volatile long limit;
     private volatile long nativeLimit;
@@ -116,6 +122,11 @@ public final class NodeMemory {
     /** Returns the part of {@link #remoteRoutes} that all realms share for cached registrations. */
     public MemoryBudget remoteRegistrations() {
         return remoteRegistrations;
+    }
+
+    /** Returns the part of {@link #remoteRoutes} that has room even if the rest is full. */
+    public MemoryBudget routeReserve() {
+        return routeReserve;
     }
 
     /** The routes get so little of the free memory that a full realm keeps room for messages. */

@@ -47,6 +47,11 @@ public final class RealmMemory extends MemoryBudget {
         return node.remoteRegistrations();
     }
 
+    /** Returns {@link NodeMemory#routeReserve}, which is not part of this budget. */
+    public MemoryBudget routeReserve() {
+        return node.routeReserve();
+    }
+
     /** Opens an account for data that outlives sessions. The owner names it in the log. */
     public StorageAccount openStorage(String owner) {
         return new StorageAccount(node, openUnsheddable(owner));
