@@ -134,17 +134,18 @@ public final class Broker {
      */
     public void setHistoryRules(List<HistoryRule> rules) {
         List<LogId> previous = history.logs();
+        // Before the logs open, because a meta event without a subscription is not recorded.
+        rules.forEach(rule -> updateHistory(rule.match(), rule.uri(), true));
         history.setRules(rules);
         List<LogId> current = history.logs();
-        previous.forEach(log -> updateHistory(log, current.contains(log)));
-        current.forEach(log -> updateHistory(log, true));
+        previous.forEach(log -> updateHistory(log.match(), log.uri(), current.contains(log)));
     }
 
-    private void updateHistory(LogId log, boolean enabled) {
+    private void updateHistory(MatchPolicy match, Uri uri, boolean enabled) {
         subscriptions.update(
-                log.match(),
-                log.uri(),
-                enabled ? id -> new Subscription(id, log.match(), log.uri()) : null,
+                match,
+                uri,
+                enabled ? id -> new Subscription(id, match, uri) : null,
                 subscription -> subscription.setHistoryEnabled(enabled));
     }
 

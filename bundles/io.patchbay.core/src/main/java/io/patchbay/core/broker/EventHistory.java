@@ -69,8 +69,9 @@ public final class EventHistory {
                         byLog.putIfAbsent(
                                 new LogId(realm, generation, rule.match(), rule.uri()), rule));
         List<LogId> previous = logs;
-        byLog.forEach(binding::open);
         logs = List.copyOf(byLog.keySet());
+        // Only now, because readers expect an open log to have all later events.
+        byLog.forEach(binding::open);
         previous.stream().filter(log -> !byLog.containsKey(log)).forEach(binding::delete);
     }
 

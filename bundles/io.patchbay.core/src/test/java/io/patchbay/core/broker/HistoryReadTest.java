@@ -8,6 +8,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
 import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.history.LogId;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -27,6 +28,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,6 +184,35 @@ class HistoryReadTest {
         }
 
         assertThat(error(alice, "after", position).error()).isEqualTo(EventLogs.GAP);
+    }
+
+    @Test
+    void appliesNewRuleBeforeItsLogOpens() {
+        EventLogs service = kit.eventLogs().service();
+        Broker broker = kit.realm().broker();
+        var isApplied = new ArrayList<Boolean>();
+        InvocationHandler checksRule =
+                (proxy, method, args) -> {
+                    if (method.getName().equals("open") && args[0] instanceof LogId log) {
+                        isApplied.add(
+                                broker.history().logs().contains(log)
+                                        && broker.registry().find(log.match(), log.uri()) != null);
+                    }
+                    return method.invoke(service, args);
+                };
+        kit.eventLogs()
+                .bind(
+                        (EventLogs)
+                                Proxy.newProxyInstance(
+                                        getClass().getClassLoader(),
+                                        new Class<?>[] {EventLogs.class},
+                                        checksRule));
+        isApplied.clear();
+
+        logs.configure("'history': [{'uri': 'wamp.session.on_join'}]");
+        kit.eventLogs().bind(service);
+
+        assertThat(isApplied).containsExactly(true);
     }
 
     @Test
