@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -49,6 +50,9 @@ final class DurableSubscriptions {
 
     /** The latest write of each key that the store has not completed. */
     private final Map<String, Write> pending = new HashMap<>();
+
+    /** The reads that will store their position once it is validated, by key. */
+    private final Map<String, Set<PendingRead>> unvalidated = new HashMap<>();
 
     private CompletableFuture<Void> nextCommit = new CompletableFuture<>();
     private boolean isCommitting;
@@ -113,11 +117,34 @@ final class DurableSubscriptions {
     }
 
     /**
-     * Creates or advances a subscription.
-     *
-     * @throws WampException if it belongs to another topic or exceeds a quota
+     * Creates or advances a subscription once the log has validated the start of the read, unless
+     * it is deleted before. The future fails if it belongs to another topic or exceeds a quota.
      */
-    CompletableFuture<Void> save(SubscriptionName name, PendingRead read, Position position) {
+    CompletableFuture<Void> saveWhenValidated(SubscriptionName name, PendingRead read) {
+        String key = keyOf(name);
+        unvalidated.computeIfAbsent(key, absent -> new HashSet<>()).add(read);
+        read.result.whenCompleteAsync(
+                (page, failure) -> removeUnvalidated(key, read), context.loop());
+        return read.validatedStart.thenCompose(
+                position ->
+                        removeUnvalidated(key, read)
+                                ? save(name, read, position)
+                                : CompletableFuture.allOf());
+    }
+
+    private boolean removeUnvalidated(String key, PendingRead read) {
+        Set<PendingRead> reads = unvalidated.get(key);
+        if (reads == null || !reads.remove(read)) {
+            return false;
+        }
+        if (reads.isEmpty()) {
+            unvalidated.remove(key);
+        }
+        return true;
+    }
+
+    private CompletableFuture<Void> save(
+            SubscriptionName name, PendingRead read, Position position) {
         String key = keyOf(name);
         long now = context.clock().millis();
         var value =
@@ -178,10 +205,14 @@ final class DurableSubscriptions {
         return keys.size();
     }
 
-    /** Deletes a subscription. The result tells whether it existed. */
+    /** Deletes a subscription. The result tells whether it existed or was being created. */
     CompletableFuture<Boolean> delete(String key) {
+        Set<PendingRead> overtaken = unvalidated.remove(key);
         if (!pending.containsKey(key) && !Quarantine.exists(store.map(MAP), key)) {
-            return CompletableFuture.completedFuture(false);
+            return CompletableFuture.completedFuture(
+                    overtaken != null
+                            && overtaken.stream()
+                                    .anyMatch(read -> read.start != null && !read.result.isDone()));
         }
         return write(List.of(key), null).thenApply(done -> true);
     }

@@ -318,7 +318,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                     for (int i = 0; i < ids.size(); i++) {
                         EventLog log = logs.get(ids.get(i));
                         if (log == null) {
-                            writes.get(i).complete(null); // the rule was just removed
+                            writes.get(i).complete(null); // the rule is being added or removed
                         } else {
                             log.append(publication, topic, body, writes.get(i));
                             due.add(log);
@@ -365,8 +365,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         CompletableFuture<Void> saved =
                 name == null
                         ? CompletableFuture.allOf()
-                        : read.validatedStart.thenCompose(
-                                position -> subscriptions.save(name, read, position));
+                        : subscriptions.saveWhenValidated(name, read);
         // A failure of either ends the call at once.
         forward(read.result.thenCompose(page -> saved.thenApply(done -> page)), result);
         forward(saved.thenCompose(done -> read.result), result);

@@ -80,7 +80,27 @@ final class LogStorage implements AutoCloseable {
         if (previous != null) {
             previous.sealIfIntact(context.systemBootId());
         }
-        beginEpoch(hasLostEvents);
+        boolean areFormerNamesIntact =
+                sealFormerNames(previous == null ? 0 : previous.id().epoch());
+        beginEpoch(hasLostEvents || !areFormerNamesIntact);
+    }
+
+    /**
+     * Seals what this node has written under other names after an epoch. No stream will continue
+     * those and report their loss. The default name changes whenever a container is created again.
+     *
+     * @return whether all of them are complete
+     */
+    private boolean sealFormerNames(long epoch) throws IOException {
+        boolean areIntact = true;
+        for (long origin : origins()) {
+            LogStream latest = Objects.requireNonNull(latestOf(origin));
+            if (latest.id().epoch() > epoch && !context.nodes().members().contains(origin)) {
+                latest.sealIfIntact(context.systemBootId());
+                areIntact &= latest.isSealed();
+            }
+        }
+        return areIntact;
     }
 
     private LogStream add(StreamId id) throws IOException {

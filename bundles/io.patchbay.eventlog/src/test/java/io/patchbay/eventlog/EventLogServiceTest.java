@@ -214,6 +214,31 @@ class EventLogServiceTest {
     }
 
     @Test
+    void reportsOneGapForMachineCrashOfNodeThatReturnsUnderAnotherName() throws IOException {
+        startCluster(1, 100, false);
+        publish(a, 1);
+        a.kill();
+        a.name = "second";
+        cluster.heal();
+        publish(a, 2);
+        EventPage page = read(a, start);
+        assertThat(ids(page)).containsExactly(1L, 2L);
+        publish(a, 3);
+
+        a.losePower();
+        cluster.advance(Duration.ofSeconds(1));
+        a.name = "third";
+        cluster.heal();
+
+        assertThat(readUntilGap(a, page.position())).isEmpty();
+        String position = read(a, ReadRequest.LATEST).position();
+        a.stop();
+        cluster.heal();
+        publish(a, 4);
+        assertThat(ids(read(a, position))).containsExactly(4L);
+    }
+
+    @Test
     void deletesSegmentsOfEvictedEvents() throws IOException {
         startCluster(1, 10_000, false);
         for (long id = 0; id < 100; id++) {
@@ -517,6 +542,22 @@ class EventLogServiceTest {
         await(a.read(start, 1, subscription("s1")));
 
         assertThat(storedSubscriptions()).isEqualTo(99);
+    }
+
+    @Test
+    void appliesPipelinedReadsAndDeletionsInOrder() {
+        startCluster(1, 100, false);
+        SubscriptionName name = subscription("billing");
+
+        CompletableFuture<EventPage> overtaken = a.read(start, 1, name);
+        assertThat(await(a.service.unsubscribe(name))).isTrue();
+        assertThat(overtaken).isCompleted();
+        assertThat(storedSubscriptions()).isZero();
+
+        a.read(start, 1, name);
+        a.service.unsubscribe(name);
+        await(a.read(start, 1, name));
+        assertThat(storedSubscriptions()).isEqualTo(1);
     }
 
     @Test

@@ -100,7 +100,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     final class SimulatedNode implements Membership {
-        final String name;
+        String name;
         final ManualLoop loop;
         EventLogService service;
         Path directory = newDirectory();
