@@ -66,6 +66,7 @@ final class BuiltInOperators {
         register("merge", 1, 2, BuiltInOperators::merge);
         register("with", 1, 1, (map, args) -> filterKeys(map, args, true));
         register("without", 1, 1, (map, args) -> filterKeys(map, args, false));
+        registerUnary("without_nulls", BuiltInOperators::withoutNulls);
         registerUnary("not", value -> !bool(value));
         register("and", 1, 1, (value, args) -> bool(value) && bool(args.getFirst()));
         register("or", 1, 1, (value, args) -> bool(value) || bool(args.getFirst()));
@@ -257,6 +258,12 @@ final class BuiltInOperators {
                 new LinkedHashMap<@Nullable Object, @Nullable Object>(
                         asMap("_".equals(left) ? value : left));
         map.putAll(asMap("_".equals(right) ? value : right));
+        return map;
+    }
+
+    private static Object withoutNulls(@Nullable Object value) {
+        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>(asMap(value));
+        map.values().removeIf(member -> member == null);
         return map;
     }
 

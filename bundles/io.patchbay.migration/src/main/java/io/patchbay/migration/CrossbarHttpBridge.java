@@ -74,7 +74,7 @@ final class CrossbarHttpBridge {
         realm.addAnonymous("http-" + listener + path, role, networks);
         result.report(
                 service.path(),
-                "This service is now an API in etc/apis.json. Unlike in Crossbar, its path is reserved on all listeners with such services, a request needs a content-type, a call ends after 60 s, a body has at most 25 MB unless post_body_limit was set, browsers cannot send credentials, and rejected requests get other statuses and bodies.");
+                "This service is now an API in etc/apis.json. Unlike in Crossbar, its path is reserved on all listeners with such services, a request needs a content-type, exclude and eligible options must be lists, a call ends after 60 s, a body has at most 25 MB unless post_body_limit was set, browsers cannot send credentials, and rejected requests get other statuses and bodies.");
     }
 
     private List<String> networks(ConfigReader options) {
@@ -144,7 +144,7 @@ final class CrossbarHttpBridge {
                                 "options",
                                         "{{request.body.options |> default({{variables.no_options}}) |> with(["
                                                 + PUBLISH_OPTIONS
-                                                + "])}}");
+                                                + "]) |> without_nulls}}");
         action.put("args", "{{request.body.args |> default('')}}");
         action.put("kwargs", "{{request.body.kwargs |> default('')}}");
         Object success = isCaller ? CALL_RESULT : object("id", "{{action.result.publication_id}}");

@@ -113,7 +113,7 @@ class ImportIT {
 
     private static void checkHttpServices(URI site) throws Exception {
         String event =
-                "{'topic': 'shop.news', 'args': [1], 'options': {'exclude_authid': ['joe']}}";
+                "{'topic': 'shop.news', 'args': [1], 'options': {'exclude_authid': ['joe'], 'exclude': null}}";
         String orders = "{'procedure': 'shop.admin.orders', 'kwargs': {'a': 1}}";
         assertThat(post(site, "publish", event)).matches("200 \\{'id':\\d+}");
         assertThat(post(site, "publish/below", "{'topic': 'shop.news'}")).startsWith("200 {'id':");
