@@ -92,7 +92,9 @@ public final class PendingCall {
         this.request = message.request();
         this.options = options;
         this.payloadBytes = message.payload().length();
-        this.trace = RequestTrace.of(caller, Message.CALL, request, procedure);
+        this.trace =
+                RequestTrace.of(caller, Message.CALL, request, procedure)
+                        .withCallOptions(options.custom());
         this.startNanos = caller.isRemote() ? 0 : caller.loop().nanoTime();
         this.callee = callee;
         this.expectsMore = options.progress();

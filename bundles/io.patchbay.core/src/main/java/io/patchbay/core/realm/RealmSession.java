@@ -354,6 +354,8 @@ public final class RealmSession implements OutboundQueue.GapListener {
                     message instanceof Message.WithPayload m ? m.payload() : Payload.EMPTY;
             RequestValidator.of(session, request)
                     .trace()
+                    .withCallOptions(
+                            message instanceof Message.Call call ? call.options() : Dict.EMPTY)
                     .step(TraceStep.Kind.RECEIVED, "", payload);
         }
         try {

@@ -9,6 +9,7 @@ import io.patchbay.spi.traffic.TraceStep.Peer;
 import io.patchbay.spi.traffic.TraceStep.Request;
 import io.patchbay.spi.traffic.TraceStep.SessionPeer;
 import io.patchbay.spi.traffic.TrafficMonitor;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -102,6 +103,13 @@ public final class RequestTrace {
                         request.id(),
                         id);
         return new RequestTrace(monitor, published, showsPayloads);
+    }
+
+    /** Returns a trace without payloads if the options of a call say that it has credentials. */
+    public RequestTrace withCallOptions(Dict options) {
+        return showsPayloads && options.has(RelayOptions.HAS_CREDENTIALS)
+                ? new RequestTrace(monitor, request, false)
+                : this;
     }
 
     /** Returns whether steps are reported. Check this before computing a detail. */

@@ -16,6 +16,7 @@ import io.patchbay.spi.traffic.SessionCounters.Measure;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TrafficMonitor;
 import io.patchbay.spi.traffic.TrafficSource.SessionView;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.log.ClientFailure;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
@@ -192,6 +193,9 @@ class TrafficHooksTest {
         startTracing();
 
         client.call("bondy.user.add", "secret");
+        Dict relayed = Dict.of(RelayOptions.HAS_CREDENTIALS, true);
+        client.call("app.authenticate", relayed, Payload.of("secret"));
+        authenticator.yield(authenticator.next(Message.Invocation.class).request(), "secret");
         router.call(Uri.of("app.authenticate"), Dict.EMPTY, Payload.of("secret"));
         authenticator.yield(authenticator.next(Message.Invocation.class).request(), "secret");
         first.settle();

@@ -9,6 +9,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -148,7 +149,8 @@ public final class AuthProcedureClient {
                 realm.rules().disabledFeatures().contains(Feature.CALL_TIMEOUT)
                         ? Dict.EMPTY
                         : Dict.of("timeout", timeoutMs);
-        return session.call(procedure, options, payload).toCompletableFuture();
+        return session.call(procedure, options.with(RelayOptions.HAS_CREDENTIALS, true), payload)
+                .toCompletableFuture();
     }
 
     private @Nullable LocalSession session(Uri realm) {

@@ -27,6 +27,9 @@ public final class RelayOptions {
      */
     public static final String RETAINED_AGE = "retained_age";
 
+    /** The custom attribute that keeps the payload of a call out of the traces of all routers. */
+    public static final String HAS_CREDENTIALS = "x_credentials";
+
     /** The flag in the details of a subscription whose events a history rule records. */
     public static final String HAS_HISTORY = "x_history";
 
