@@ -455,8 +455,25 @@ public final class Broker {
         long time = now - Math.clamp(age, 0, now - 1);
         if (mayBeEcho(message.topic(), details)) {
             time = 1; // older than the original
+        } else if (!options.filter().lists().isEmpty()) {
+            // It is newer than the other router's event for all, whatever their transit times were.
+            time = Math.max(time, unfilteredMicros(message.topic(), details) + 1);
         }
         retainOnAllNodes(validator, message, options, details, publication, time);
+    }
+
+    /** Returns the time of the unfiltered event if it took the same path as a copy, or else 0. */
+    private long unfilteredMicros(Uri topic, Dict details) {
+        Object path = details.get(RelayOptions.PATH);
+        return retained.all(topic).stream()
+                .filter(
+                        event ->
+                                !event.isFiltered()
+                                        && path != null
+                                        && path.equals(event.details().get(RelayOptions.PATH)))
+                .mapToLong(RetainedEvent::publishedMicros)
+                .findFirst()
+                .orElse(0);
     }
 
     /**

@@ -317,6 +317,26 @@ class RelayOptionsTest {
     }
 
     @Test
+    void keepsOrderOfRetainedCopiesWhoseTransitTimesDiffer() {
+        near = 0;
+        far = 1;
+        try (var fixture = new RelayFixture(2, 1)) {
+            routers = fixture;
+            routers.setRealms(far, RelayFixture.RELAY_REALM);
+            TestClient relay = routers.router(far).join();
+            Dict copy = Dict.of("retain", true).with("x_relay_path", List.of(7L));
+
+            relay.publish(URI, copy.with("retained_age", 0L), Payload.of("public"));
+            relay.publish(
+                    URI,
+                    copy.with("retained_age", 1_000_000L).with("eligible_authid", List.of("alice")),
+                    Payload.of("private"));
+
+            assertThat(retainedFor("alice")).isEqualTo("private");
+        }
+    }
+
+    @Test
     void withholdsListsAndTheirEventsWithoutDisclosureGrant() {
         near = 1;
         try (var fixture = new RelayFixture(2, 1)) {
