@@ -163,6 +163,7 @@ class BrokersIT {
     }
 
     @Test
+    @Tag("extended")
     void logsInWithEveryMechanismAcrossUpdatesAndReleasesGroups() throws Exception {
         try (RouterProcess router =
                 RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)) {
@@ -240,6 +241,7 @@ class BrokersIT {
 
     /** See {@code bench/README.md} for how to set the duration and rate. */
     @Test
+    @Tag("extended")
     void losesNothingWhenBrokerRouterAndCalleeCrash() throws Exception {
         int rate = Integer.getInteger("outage.rate", 200);
         int seconds = Integer.getInteger("outage.seconds", 4);

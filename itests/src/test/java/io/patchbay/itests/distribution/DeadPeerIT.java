@@ -14,6 +14,7 @@ import io.patchbay.itests.client.Wamp;
 import io.patchbay.testkit.HttpTransportClient;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Tests that the sessions of unreachable clients end on every transport. */
+@Tag("extended")
 class DeadPeerIT {
     private static final List<String> TRANSPORTS =
             List.of("rawsocket", "websocket", "sse", "longpoll");

@@ -10,6 +10,7 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("extended")
     void shutsDownGracefullyWhilePeerIsFrozen() throws Exception {
         try (var frozen = node("n1", "").start();
                 var router = node("n2", "127.0.0.1:" + frozen.port("cluster")).start();

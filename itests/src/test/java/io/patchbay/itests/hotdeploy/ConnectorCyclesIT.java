@@ -7,6 +7,7 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 
 /** Replaces a connector with working and faulty jars while a client publishes to its mapping. */
+@Tag("extended")
 class ConnectorCyclesIT {
     private static final long PUBLISH_INTERVAL_NANOS = 10_000_000;
     private static final String BRIDGES =
