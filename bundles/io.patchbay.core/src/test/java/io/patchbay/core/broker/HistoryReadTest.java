@@ -244,22 +244,25 @@ class HistoryReadTest {
         logs.configure("'history': [{'uri': 'wamp.session.on_join'}]");
         call(alice, ON_JOIN);
         String position = page(alice).position;
-        EventLogs service = kit.eventLogs().service();
-        InvocationHandler refusesEvents =
-                (proxy, method, args) ->
-                        method.getName().equals("append") ? null : method.invoke(service, args);
-        kit.eventLogs()
-                .bind(
-                        (EventLogs)
-                                Proxy.newProxyInstance(
-                                        getClass().getClassLoader(),
-                                        new Class<?>[] {EventLogs.class},
-                                        refusesEvents));
+        Map<EventLogBinding, EventLogs> services = new HashMap<>();
+        kit.nodes().forEach(node -> services.put(node.eventLogs(), node.eventLogs().service()));
+        services.forEach((binding, service) -> binding.bind(refusingEvents(service)));
         kit.join();
-        kit.eventLogs().bind(service);
+        services.forEach(EventLogBinding::bind);
 
         call(alice, ON_JOIN, "after", position);
         assertThat(alice.next(Message.Error.class).error()).isEqualTo(EventLogs.GAP);
+    }
+
+    private static EventLogs refusingEvents(EventLogs service) {
+        InvocationHandler handler =
+                (proxy, method, args) ->
+                        method.getName().equals("append") ? null : method.invoke(service, args);
+        return (EventLogs)
+                Proxy.newProxyInstance(
+                        EventLogs.class.getClassLoader(),
+                        new Class<?>[] {EventLogs.class},
+                        handler);
     }
 
     @Test
@@ -450,11 +453,15 @@ class HistoryReadTest {
                 .containsExactly("realm quota exceeded: user_durable_subscriptions_max is 1");
         assertThat(ofRealm.payload().args())
                 .containsExactly("realm quota exceeded: durable_subscriptions_max is 2");
-        assertThat(kit.realm().quotas().report().get("exceeded"))
-                .isEqualTo(
-                        Map.of(
-                                "durable_subscriptions_max", Map.of("refused", 1L),
-                                "user_durable_subscriptions_max", Map.of("refused", 1L)));
+        assertThat(kit.nodes())
+                .flatExtracting(HistoryReadTest::exceededQuotas)
+                .containsExactlyInAnyOrder(
+                        Map.entry("durable_subscriptions_max", Map.of("refused", 1L)),
+                        Map.entry("user_durable_subscriptions_max", Map.of("refused", 1L)));
+    }
+
+    private static List<Object> exceededQuotas(RouterKit node) {
+        return List.copyOf(((Map<?, ?>) node.realm().quotas().report().get("exceeded")).entrySet());
     }
 
     @Test
