@@ -1,0 +1,51 @@
+package io.patchbay.api.intercept;
+
+import io.patchbay.api.session.Session;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message as an {@link Interceptor} sees it.
+ *
+ * @param session the publisher, or the caller, also for a result or an error
+ * @param uri the topic or procedure
+ * @param options the options of a PUBLISH or CALL, or the details of a RESULT or ERROR. A
+ *     continuation has {@code progress} and the custom options of the call's first part
+ * @param payload valid only during {@link Interceptor#intercept}. It may still be encoded, so call
+ *     {@link Payload#decoded()} once instead of {@code args()} repeatedly. Decoded values may be
+ *     shared and must not be modified
+ * @param error the error URI for {@link MessageKind#ERROR}, otherwise {@code null}
+ * @param isContinuation whether this is a further part of a progressive call
+ */
+public record InterceptedMessage(
+        MessageKind kind,
+        Session session,
+        Uri uri,
+        Dict options,
+        Payload payload,
+        @Nullable Uri error,
+        boolean isContinuation) {
+
+    /** Returns whether further parts of this call, or further results, follow. */
+    public boolean isProgress() {
+        return (kind == MessageKind.CALL || kind == MessageKind.RESULT)
+                && Boolean.TRUE.equals(options.get("progress"));
+    }
+
+    /**
+     * Returns whether the sender uses payload passthru mode, in which the payload is opaque. Any
+     * sender can claim this, so an interceptor that enforces a rule should not exempt the message.
+     */
+    public boolean isPassthru() {
+        return options.get("ppt_scheme") != null;
+    }
+
+    /** Returns a copy with another payload. */
+    public InterceptedMessage withPayload(Payload replacement) {
+        return new InterceptedMessage(
+                kind, session, uri, options, replacement, error, isContinuation);
+    }
+}
