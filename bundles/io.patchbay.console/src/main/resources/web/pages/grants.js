@@ -12,9 +12,7 @@ export const AUTH_METHODS = [
   'anonymous', 'password', 'ticket', 'wampcra', 'wamp-scram', 'cryptosign', 'tls', 'jwt', 'oauth2', 'cookie', 'trust',
 ];
 export const MATCH_POLICIES = ['exact', 'prefix', 'wildcard'];
-export const PERMISSIONS = [
-  'wamp.call', 'wamp.cancel', 'wamp.register', 'wamp.unregister', 'wamp.publish', 'wamp.subscribe', 'wamp.unsubscribe',
-];
+export const PERMISSIONS = ['wamp.call', 'wamp.register', 'wamp.publish', 'wamp.subscribe'];
 
 export const GRANT_COLUMNS = [
   { title: 'Role', cell: (grant) => html`<strong>${grant.roles.join(', ')}</strong>` },

@@ -96,8 +96,8 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
                 {"usernames": "all", "authmethod": "ticket", "cidr": "127.0.0.0/8"},
                 {"usernames": "all", "authmethod": "broken", "cidr": "127.0.0.0/8"}],
               "grants": [{"roles": ["anonymous", "all"], "uri": "", "match": "prefix",
-                "permissions": ["wamp.register", "wamp.unregister", "wamp.call", "wamp.cancel",
-                  "wamp.subscribe", "wamp.unsubscribe", "wamp.publish", "wamp.disclose_caller",
+                "permissions": ["wamp.register", "wamp.call",
+                  "wamp.subscribe", "wamp.publish", "wamp.disclose_caller",
                   "wamp.force_reregister", "wamp.disclose_publisher",
                   "wamp.disclose_session_info"]}]}]
             """;

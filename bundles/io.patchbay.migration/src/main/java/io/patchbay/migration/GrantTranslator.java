@@ -32,11 +32,10 @@ final class GrantTranslator {
 
     private static final Map<String, List<String>> PERMISSIONS =
             Map.of(
-                    "call", List.of("wamp.call", "wamp.cancel"),
-                    "register",
-                            List.of("wamp.register", "wamp.unregister", "wamp.force_reregister"),
+                    "call", List.of("wamp.call"),
+                    "register", List.of("wamp.register", "wamp.force_reregister"),
                     "publish", List.of("wamp.publish"),
-                    "subscribe", List.of("wamp.subscribe", "wamp.unsubscribe"));
+                    "subscribe", List.of("wamp.subscribe"));
 
     private record Resource(String uri, String match) {
         Map<String, Object> toJson() {

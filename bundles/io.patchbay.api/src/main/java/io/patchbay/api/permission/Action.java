@@ -1,13 +1,13 @@
 package io.patchbay.api.permission;
 
-/** An action that a session performs on a URI, subject to authorization. */
+/**
+ * An action that a session performs on a URI, subject to authorization. Ending one's own call,
+ * registration or subscription needs none.
+ */
 public enum Action {
     REGISTER("wamp.register"),
-    UNREGISTER("wamp.unregister"),
     CALL("wamp.call"),
-    CANCEL("wamp.cancel"),
     SUBSCRIBE("wamp.subscribe"),
-    UNSUBSCRIBE("wamp.unsubscribe"),
     PUBLISH("wamp.publish"),
     /** A caller discloses its identity, or a callee requests the identity of all its callers. */
     DISCLOSE_CALLER("wamp.disclose_caller"),

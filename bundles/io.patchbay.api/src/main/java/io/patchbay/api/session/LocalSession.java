@@ -79,8 +79,7 @@ public interface LocalSession extends Session, AutoCloseable {
 
         /**
          * Cancels the call. The result fails with {@code wamp.error.canceled}, and the callee is
-         * notified. Unlike CANCEL from a network client, this needs no {@code wamp.cancel}
-         * permission.
+         * notified.
          */
         void cancel();
     }

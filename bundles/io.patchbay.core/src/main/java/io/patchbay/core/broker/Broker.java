@@ -278,15 +278,11 @@ public final class Broker {
     public void unsubscribe(BrokerSession state, Unsubscribe message) {
         RouterSession session = state.session();
         Subscriber subscriber = state.subscriptions().get(message.subscription());
-        var validator = RequestValidator.of(session, message);
         if (subscriber == null) {
-            validator.reject(
+            RequestValidator.of(session, message).reject(
                     WampError.NO_SUCH_SUBSCRIPTION,
                     "this session has no subscription " + message.subscription());
-        } else if (validator.authorizeOrReject(
-                Action.UNSUBSCRIBE,
-                subscriber.subscription.uri(),
-                subscriber.subscription.match())) {
+        } else {
             state.subscriptions().remove(message.subscription());
             remove(subscriber);
             session.send(new Unsubscribed(message.request(), Dict.EMPTY));

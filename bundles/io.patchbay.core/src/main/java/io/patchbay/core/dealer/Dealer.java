@@ -312,21 +312,12 @@ public final class Dealer {
             builtIns.get().cancel(caller, message.request());
             return;
         }
-        var trace = RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure);
-        trace.step(TraceStep.Kind.RECEIVED, "");
-        Decision decision =
-                caller.authorization()
-                        .authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT, trace);
-        if (decision != Decision.ALLOW) {
-            caller.counters().rejected(WampError.NOT_AUTHORIZED); // CANCEL has no error response
-            return;
-        }
+        RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure).step(TraceStep.Kind.RECEIVED, "");
         CallerSide.cancel(call, mode, WampError.CANCELED);
     }
 
     /**
-     * Cancels a call as the end of the caller's session would, so that neither a permission nor the
-     * call canceling feature is required.
+     * Cancels a call as the end of the caller's session would, so that the call canceling feature is not required.
      */
     public void abandon(DealerSession state, long request) {
         PendingCall call = state.calls().get(request);

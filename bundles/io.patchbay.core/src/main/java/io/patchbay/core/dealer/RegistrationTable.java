@@ -222,13 +222,12 @@ public final class RegistrationTable {
     public void unregister(DealerSession state, Unregister message) {
         RouterSession session = state.session();
         Callee callee = state.registrations().get(message.registration());
-        var validator = RequestValidator.of(session, message);
         if (callee == null) {
-            validator.reject(
-                    WampError.NO_SUCH_REGISTRATION,
-                    "this session has no registration " + message.registration());
-        } else if (validator.authorizeOrReject(
-                Action.UNREGISTER, callee.registration().uri(), callee.registration().match())) {
+            RequestValidator.of(session, message)
+                    .reject(
+                            WampError.NO_SUCH_REGISTRATION,
+                            "this session has no registration " + message.registration());
+        } else {
             state.registrations().remove(message.registration());
             leave(callee);
             session.send(new Unregistered(message.request(), Dict.EMPTY));

@@ -343,20 +343,18 @@ class DealerTest {
     }
 
     @Test
-    void ignoresCancelWithoutPermission() {
-        kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.cancel\",", ""));
+    void cancelsCallAfterItsGrantWasRevoked() {
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
         long call = caller.call(PROCEDURE);
         long invocation = callee.next(Message.Invocation.class).request();
+        kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.call\",", ""));
 
         caller.cancel(call, "killnowait");
 
-        assertThat(caller.received()).isEmpty(); // clients cannot handle an ERROR for CANCEL
-        assertThat(callee.received()).isEmpty();
-        callee.yield(invocation);
-        assertThat(caller.next(Message.Result.class).request()).isEqualTo(call);
+        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
+        assertThat(callee.next(Message.Interrupt.class).request()).isEqualTo(invocation);
     }
 
     @Test

@@ -147,12 +147,8 @@ class LocalSessionTest {
         assertThat(result.join().payload().args()).containsExactly("all");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void interruptsCalleeOnCancel(boolean hasCancelGrant) {
-        if (!hasCancelGrant) {
-            kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.cancel\",", ""));
-        }
+    @Test
+    void interruptsCalleeOnCancel() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE.toString());
 

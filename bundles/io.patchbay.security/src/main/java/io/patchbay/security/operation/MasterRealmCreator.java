@@ -27,11 +27,8 @@ public record MasterRealmCreator(OperationExecutor executor) {
     private static final List<String> PERMISSIONS =
             List.of(
                     "wamp.register",
-                    "wamp.unregister",
                     "wamp.call",
-                    "wamp.cancel",
                     "wamp.subscribe",
-                    "wamp.unsubscribe",
                     "wamp.publish",
                     "wamp.disclose_caller",
                     "wamp.disclose_publisher",

@@ -86,7 +86,7 @@ record AuthorizeProcedure(
         if (!GrantRecord.isPermission(permission)) {
             throw invalid("permission", permission, "a URI such as wamp.call");
         }
-        return permission;
+        return GrantRecord.decidingPermission(permission);
     }
 
     private static Payload toResult(boolean isGranted, String permission, Uri resource) {

@@ -1,6 +1,7 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.security.record.AuthidPattern;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.MatchPolicy;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param actions a bit mask indexed by {@link io.patchbay.api.permission.Action#ordinal}
  * @param customPermissions the permissions that do not correspond to an action
  * @param source the stored grant, or {@code null} for an implicit one
+ * @param perUser the pattern if {@link #forUser} must be applied first, otherwise {@code null}
  */
 record CompiledGrant(
         boolean denies,
@@ -25,7 +27,8 @@ record CompiledGrant(
         Set<String> customPermissions,
         Uri uri,
         MatchPolicy match,
-        @Nullable GrantRecord source) {
+        @Nullable GrantRecord source,
+        @Nullable AuthidPattern perUser) {
     private static final int CALL = 1 << Action.CALL.ordinal();
 
     /** Grants that allow every session to ping the router unless that is explicitly denied. */
@@ -35,7 +38,7 @@ record CompiledGrant(
                     .toList();
 
     CompiledGrant(boolean denies, int actions, Uri uri, MatchPolicy match) {
-        this(denies, actions, Set.of(), uri, match, null);
+        this(denies, actions, Set.of(), uri, match, null, null);
     }
 
     static CompiledGrant of(GrantRecord record) {
@@ -45,7 +48,29 @@ record CompiledGrant(
                 record.customPermissions(),
                 record.uri(),
                 record.match(),
-                record);
+                record,
+                AuthidPattern.of(record.uri(), record.match()).orElse(null));
+    }
+
+    /** Returns this grant with a user's URI component in place of the placeholder, if any. */
+    CompiledGrant forUser(String component) {
+        return perUser == null || component.isEmpty()
+                ? this
+                : new CompiledGrant(
+                        denies,
+                        actions,
+                        customPermissions,
+                        perUser.expand(component),
+                        match,
+                        source,
+                        null);
+    }
+
+    /** Like {@code forUser(component).covers(candidate)}, but fast for unrelated URIs. */
+    boolean coversForUser(String component, Uri candidate) {
+        return perUser != null
+                && candidate.toString().startsWith(perUser.prefix())
+                && match.matches(perUser.expand(component), candidate);
     }
 
     /** Returns whether this grant allows all, or denies any, of the URIs that a pattern matches. */

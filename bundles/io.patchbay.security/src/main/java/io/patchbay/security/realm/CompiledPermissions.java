@@ -1,6 +1,7 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.security.record.AuthidPattern;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -29,6 +30,10 @@ final class CompiledPermissions {
     private final List<GrantIndex> active;
     private final List<GrantIndex> inactive;
     private final int globalActions;
+    private final boolean hasPerUserGrants;
+
+    /** The URI component that replaces {@code {authid}}. If empty, such grants match nothing. */
+    private final String user;
 
     /**
      * A two-way set-associative cache. Entries are immutable, so a data race at worst repeats a
@@ -36,7 +41,7 @@ final class CompiledPermissions {
      */
     private final @Nullable CacheEntry[] cache;
 
-    private record CacheEntry(Uri uri, int actions) {}
+    private record CacheEntry(Uri uri, int effects) {}
 
     CompiledPermissions(List<CompiledGrant> grants) {
         this(List.of(new GrantIndex(grants)), List.of(), size -> true);
@@ -51,9 +56,29 @@ final class CompiledPermissions {
             List<GrantIndex> active, List<GrantIndex> inactive, IntPredicate cacheBudget) {
         this.active = List.copyOf(active);
         this.inactive = List.copyOf(inactive);
-        this.globalActions = combine(GrantIndex::globalEffects);
+        this.globalActions = GrantIndex.allowedActions(combine(GrantIndex::globalEffects));
+        this.hasPerUserGrants =
+                Stream.concat(active.stream(), inactive.stream())
+                        .anyMatch(GrantIndex::hasPerUserGrants);
+        this.user = "";
         int size = cacheSize(active.stream().mapToInt(index -> index.grants().size()).sum());
         this.cache = new CacheEntry[cacheBudget.test(size) ? size : FALLBACK_CACHE_SIZE];
+    }
+
+    private CompiledPermissions(CompiledPermissions shared, String user) {
+        this.active = shared.active;
+        this.inactive = shared.inactive;
+        this.globalActions = shared.globalActions;
+        this.hasPerUserGrants = shared.hasPerUserGrants;
+        this.cache = shared.cache;
+        this.user = user;
+    }
+
+    /** Returns the permissions of one user, which share the indexes and the cache with these. */
+    CompiledPermissions forUser(String authid) {
+        return hasPerUserGrants
+                ? new CompiledPermissions(this, AuthidPattern.toComponent(authid))
+                : this;
     }
 
     /**
@@ -65,7 +90,7 @@ final class CompiledPermissions {
         return Integer.highestOneBit(size - 1) << 1;
     }
 
-    /** Returns the actions that the effects of all roles allow. */
+    /** Returns the combined effects of all roles. */
     private int combine(ToIntFunction<GrantIndex> effectsOf) {
         int effects = 0;
         for (GrantIndex index : active) {
@@ -74,18 +99,25 @@ final class CompiledPermissions {
         for (GrantIndex index : inactive) {
             effects |= GrantIndex.denials(effectsOf.applyAsInt(index));
         }
-        return GrantIndex.allowedActions(effects);
+        return effects;
     }
 
-    /** Returns the applicable grants. */
+    /** Returns the applicable grants, with the user's name in their patterns. */
     List<CompiledGrant> grants(Predicate<CompiledGrant> filter) {
         return Stream.concat(
                         active.stream().flatMap(index -> index.grants().stream()),
                         inactive.stream()
                                 .flatMap(index -> index.grants().stream())
                                 .filter(CompiledGrant::denies))
+                .filter(grant -> grant.perUser() == null || !user.isEmpty())
+                .map(grant -> grant.forUser(user))
                 .filter(filter)
                 .toList();
+    }
+
+    /** Returns the URI component that replaces {@code {authid}}, or an empty string. */
+    String user() {
+        return user;
     }
 
     int roleCount() {
@@ -118,27 +150,35 @@ final class CompiledPermissions {
         return isGranted;
     }
 
-    /**
-     * Returns the actions allowed on a URI. Clients choose the URIs, so the cache limits both their
-     * number and length.
-     */
     private int allowedActions(Uri uri) {
+        int effects = sharedEffects(uri);
+        if (!user.isEmpty()) {
+            effects |= combine(index -> index.perUserEffects(user, uri));
+        }
+        return GrantIndex.allowedActions(effects);
+    }
+
+    /**
+     * Returns the effects on a URI that are the same for all users. Clients choose the URIs, so the
+     * cache limits both their number and length.
+     */
+    private int sharedEffects(Uri uri) {
         // Routing needs the string hash anyway, and a collision only causes a cache miss.
         int hash = uri.toString().hashCode();
         int slot = (hash ^ hash >>> 16) & cache.length - 1;
         CacheEntry recent = cache[slot];
         if (recent != null && recent.uri.equals(uri)) {
-            return recent.actions;
+            return recent.effects;
         }
         CacheEntry earlier = cache[slot ^ 1];
         if (earlier != null && earlier.uri.equals(uri)) {
-            return earlier.actions;
+            return earlier.effects;
         }
-        int actions = combine(index -> index.effects(uri));
+        int effects = combine(index -> index.effects(uri));
         if (uri.toString().length() <= MAX_CACHED_URI_LENGTH) {
             cache[slot ^ 1] = recent;
-            cache[slot] = new CacheEntry(uri, actions);
+            cache[slot] = new CacheEntry(uri, effects);
         }
-        return actions;
+        return effects;
     }
 }

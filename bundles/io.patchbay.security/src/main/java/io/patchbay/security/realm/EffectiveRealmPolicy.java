@@ -376,15 +376,21 @@ public final class EffectiveRealmPolicy {
     GrantEvaluation evaluate(
             CompiledPermissions granted, String permission, Uri uri, MatchPolicy match) {
         GrantEvaluation evaluation =
-                GrantEvaluation.of(isSecured(), granted.decidingGrants(permission, uri, match));
+                GrantEvaluation.of(
+                        isSecured(),
+                        granted.decidingGrants(permission, uri, match),
+                        granted.user());
         if (evaluation.outcome() != GrantEvaluation.Outcome.NO_GRANT) {
             return evaluation;
         }
-        Stream<CompiledGrant> all = grants.values().stream().flatMap(List::stream);
+        Stream<CompiledGrant> all =
+                grants.values().stream()
+                        .flatMap(List::stream)
+                        .map(grant -> grant.forUser(granted.user()));
         NearestGrant nearest =
                 NearestGrant.find(all, granted.grants(grant -> true), permission, uri, match)
                         .orElse(null);
-        return new GrantEvaluation(evaluation.outcome(), List.of(), nearest);
+        return new GrantEvaluation(evaluation.outcome(), List.of(), nearest, granted.user());
     }
 
     boolean isCurrent() {

@@ -1,5 +1,6 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.security.record.AuthidPattern;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.wamp.Uri;
 
@@ -14,9 +15,11 @@ import java.util.Objects;
  *
  * @param grants the stored grants that match, with denials first
  * @param nearest the grant that comes closest if none matches, or {@code null}
+ * @param user the URI component that replaces {@code {authid}}, or an empty string if no such grant
+ *     applies to the identity
  */
 public record GrantEvaluation(
-        Outcome outcome, List<GrantRecord> grants, @Nullable NearestGrant nearest) {
+        Outcome outcome, List<GrantRecord> grants, @Nullable NearestGrant nearest, String user) {
     /** The rule that decides. */
     public enum Outcome {
         SECURITY_DISABLED,
@@ -30,9 +33,9 @@ public record GrantEvaluation(
         }
     }
 
-    static GrantEvaluation of(boolean isSecured, List<CompiledGrant> matching) {
+    static GrantEvaluation of(boolean isSecured, List<CompiledGrant> matching, String user) {
         if (!isSecured) {
-            return new GrantEvaluation(Outcome.SECURITY_DISABLED, List.of(), null);
+            return new GrantEvaluation(Outcome.SECURITY_DISABLED, List.of(), null, user);
         }
         List<GrantRecord> stored =
                 matching.stream()
@@ -47,7 +50,7 @@ public record GrantEvaluation(
         } else {
             outcome = stored.getFirst().denies() ? Outcome.DENY_GRANT : Outcome.ALLOW_GRANT;
         }
-        return new GrantEvaluation(outcome, stored, null);
+        return new GrantEvaluation(outcome, stored, null, user);
     }
 
     /** Returns a sentence for operators about the request that was evaluated. */
@@ -72,8 +75,13 @@ public record GrantEvaluation(
                                 String.join(" and ", nearest.differences()));
     }
 
-    private static String describe(GrantRecord grant) {
-        return "the grant to %s on '%s' (%s)"
-                .formatted(grant.role(), grant.uri(), grant.match().wireName());
+    private String describe(GrantRecord grant) {
+        String expansion =
+                AuthidPattern.of(grant.uri(), grant.match())
+                        .filter(pattern -> !user.isEmpty())
+                        .map(pattern -> ", here '" + pattern.expand(user) + "'")
+                        .orElse("");
+        return "the grant to %s on '%s' (%s%s)"
+                .formatted(grant.role(), grant.uri(), grant.match().wireName(), expansion);
     }
 }

@@ -4,6 +4,7 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,10 @@ final class GrantIndex {
     private static final int ALLOW_MASK = (1 << DENY_SHIFT) - 1;
 
     private final List<CompiledGrant> grants;
+
+    /** The grants that contain the user's name, which an index shared by all users cannot hold. */
+    private final List<CompiledGrant> perUserGrants = new ArrayList<>(0);
+
     private final int globalEffects;
     private final Map<Uri, Integer> exact = new HashMap<>();
     private final String[] prefixes;
@@ -36,8 +41,12 @@ final class GrantIndex {
         Node root = null;
         int denials = 0;
         for (CompiledGrant grant : grants) {
-            int effect = grant.denies() ? grant.actions() << DENY_SHIFT : grant.actions();
+            int effect = effectOf(grant);
             denials |= denials(effect);
+            if (grant.perUser() != null) {
+                perUserGrants.add(grant);
+                continue;
+            }
             switch (grant.match()) {
                 case EXACT -> exact.merge(grant.uri(), effect, GrantIndex::union);
                 case PREFIX -> byPrefix.merge(grant.uri().toString(), effect, GrantIndex::union);
@@ -57,6 +66,10 @@ final class GrantIndex {
             parentPrefixes[i] = longestPrefix(prefixes[i], i - 1);
             prefixEffects[i] |= parentPrefixes[i] < 0 ? 0 : prefixEffects[parentPrefixes[i]];
         }
+    }
+
+    private static int effectOf(CompiledGrant grant) {
+        return grant.denies() ? grant.actions() << DENY_SHIFT : grant.actions();
     }
 
     private static int union(int first, int second) {
@@ -87,7 +100,20 @@ final class GrantIndex {
         return effects & ~(effects >>> DENY_SHIFT) & ALLOW_MASK;
     }
 
-    /** Returns the combined effects of the grants that match a URI. */
+    boolean hasPerUserGrants() {
+        return !perUserGrants.isEmpty();
+    }
+
+    /** Returns the combined effects of the per-user grants that match a URI for one user. */
+    int perUserEffects(String component, Uri uri) {
+        int effects = 0;
+        for (CompiledGrant grant : perUserGrants) {
+            effects |= grant.coversForUser(component, uri) ? effectOf(grant) : 0;
+        }
+        return effects;
+    }
+
+    /** Returns the combined effects of the grants that match a URI for every user. */
     int effects(Uri uri) {
         int effects = exact.getOrDefault(uri, 0);
         String text = uri.toString();

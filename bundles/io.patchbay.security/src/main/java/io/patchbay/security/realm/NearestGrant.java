@@ -31,7 +31,7 @@ public record NearestGrant(
                     .thenComparing(nearest -> !nearest.isOwn);
 
     /**
-     * @param all the grants of the realm
+     * @param all the grants of the realm, with the identity's name in their patterns if it is known
      * @param own those that apply to the identity
      */
     static Optional<NearestGrant> find(
@@ -40,10 +40,17 @@ public record NearestGrant(
             String permission,
             Uri uri,
             MatchPolicy match) {
-        Set<CompiledGrant> applicable = Collections.newSetFromMap(new IdentityHashMap<>());
-        applicable.addAll(own);
+        Set<GrantRecord> applicable = Collections.newSetFromMap(new IdentityHashMap<>());
+        own.stream().map(CompiledGrant::source).filter(Objects::nonNull).forEach(applicable::add);
         return all.filter(grant -> !grant.denies())
-                .map(grant -> compare(grant, applicable.contains(grant), permission, uri, match))
+                .map(
+                        grant ->
+                                compare(
+                                        grant,
+                                        applicable.contains(grant.source()),
+                                        permission,
+                                        uri,
+                                        match))
                 .filter(candidate -> candidate.differences.size() <= MAX_DIFFERENCES)
                 .min(DISTANCE);
     }

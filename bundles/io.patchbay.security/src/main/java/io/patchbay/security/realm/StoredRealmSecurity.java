@@ -383,12 +383,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
     private static CompiledPermissions externalPermissions(
             EffectiveRealmPolicy policy, Identity identity) {
         if (identity.authrole().equals(PrincipalNames.ANONYMOUS)) {
-            return policy.permissions(RoleSet.ANONYMOUS);
+            return policy.permissions(RoleSet.ANONYMOUS).forUser(identity.authid());
         }
         List<String> roles = externalRoles(identity);
         List<String> limit = roleLimit(identity);
         return policy.permissions(
-                "", roles, limit == null ? roles : PrincipalNames.normalize(limit));
+                        "", roles, limit == null ? roles : PrincipalNames.normalize(limit))
+                .forUser(identity.authid());
     }
 
     /** Returns the grants that decide a permission of an identity, ignoring dynamic authorizers. */
@@ -432,7 +433,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
         }
         List<String> memberGroups = account.get().user().groups();
         List<String> activeGroups = currentRoles(policy, identity, account.get());
-        return policy.permissions(identity.authid(), activeGroups, memberGroups);
+        return policy.permissions(identity.authid(), activeGroups, memberGroups)
+                .forUser(account.get().username());
     }
 
     /** The permissions of internal sessions, and of all sessions if security is disabled. */

@@ -44,10 +44,23 @@ public record GrantRecord(
     public static final Set<String> RESOURCE_FIELDS = Set.of("uri", "match");
     private static final int MAX_URI_LENGTH = 400;
     private static final int MAX_PERMISSIONS = 100;
+
+    /**
+     * Bondy's permissions to end a call, registration or subscription, with the permission that
+     * implies each. They are accepted for its realm files, and have no effect.
+     */
+    private static final Map<String, String> IMPLIED_PERMISSIONS =
+            Map.of(
+                    "wamp.cancel", Action.CALL.permission(),
+                    "wamp.unregister", Action.REGISTER.permission(),
+                    "wamp.unsubscribe", Action.SUBSCRIBE.permission());
+
     private static final List<String> PERMISSIONS =
-            Stream.concat(
+            Stream.of(
                             Stream.of(Action.values()).map(Action::permission),
+                            IMPLIED_PERMISSIONS.keySet().stream(),
                             Stream.of("bondy.authenticate", "bondy.callback.register"))
+                    .flatMap(Function.identity())
                     .sorted()
                     .toList();
     private static final Map<String, Action> ACTIONS =
@@ -138,14 +151,33 @@ public record GrantRecord(
                 throw grant.get("effect")
                         .error("is \"deny\", but there is no permission or resource to deny");
             }
+            rejectImpliedDenials(grant.get("permissions"));
         }
         resources(grant).forEach(GrantRecord::rejectUnmatchable);
+    }
+
+    private static void rejectImpliedDenials(ConfigReader list) {
+        SortedSet<String> denied = permissions(list);
+        for (String permission : denied) {
+            if (!denied.contains(decidingPermission(permission))) {
+                throw list.error(
+                        "denies %s, which cannot be denied without %s"
+                                .formatted(permission, decidingPermission(permission)));
+            }
+        }
+    }
+
+    /** Returns the permission that implies the given one, or else the given one. */
+    public static String decidingPermission(String permission) {
+        return IMPLIED_PERMISSIONS.getOrDefault(permission, permission);
     }
 
     private static void rejectUnmatchable(ConfigReader resource) {
         ConfigReader reader = resource.get("uri");
         Uri uri = uri(reader);
-        Optional<String> expected = UriPatterns.findMistake(uri, match(resource.get("match"), uri));
+        MatchPolicy match = match(resource.get("match"), uri);
+        Optional<String> expected =
+                UriPatterns.findMistake(uri, match).or(() -> AuthidPattern.findMistake(uri, match));
         if (expected.isPresent()) {
             throw reader.invalid(expected.get());
         }

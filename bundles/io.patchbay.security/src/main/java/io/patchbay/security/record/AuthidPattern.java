@@ -1,0 +1,98 @@
+package io.patchbay.security.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The pattern of a grant in which {@code {authid}} stands for the name of the session's user. The
+ * name is always exactly one component, and different names give different components. Immutable.
+ *
+ * @param prefix the text before the first placeholder or wildcard
+ */
+public record AuthidPattern(String text, String prefix) {
+    public static final String PLACEHOLDER = "{authid}";
+
+    private static final HexFormat PERCENT = HexFormat.of().withPrefix("%").withUpperCase();
+
+    /** Returns the pattern, or empty if the URI has no placeholder or uses it incorrectly. */
+    public static Optional<AuthidPattern> of(Uri uri, MatchPolicy match) {
+        String text = uri.toString();
+        return text.contains(PLACEHOLDER) && findMistake(uri, match).isEmpty()
+                ? Optional.of(new AuthidPattern(text, literalPrefix(text)))
+                : Optional.empty();
+    }
+
+    /** Returns what was expected instead, or empty if the URI has no incorrect placeholder. */
+    static Optional<String> findMistake(Uri uri, MatchPolicy match) {
+        String text = uri.toString();
+        if (!Stream.of(text.split("\\.", -1)).allMatch(AuthidPattern::isValidComponent)) {
+            return Optional.of("no braces except in " + PLACEHOLDER + " as a whole component");
+        }
+        if (match == MatchPolicy.PREFIX && text.endsWith(PLACEHOLDER)) {
+            return Optional.of(
+                    "\"" + text + ".\" (without the dot, it would also match longer names)");
+        }
+        // Every reserved namespace that the prefix could still lead to ends with this name.
+        if (text.contains(PLACEHOLDER) && Uri.of(literalPrefix(text) + "bondy").isReserved()) {
+            return Optional.of(
+                    "a pattern that starts with the application's namespace, such as app."
+                            + PLACEHOLDER
+                            + ". (this one could match reserved URIs)");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isValidComponent(String component) {
+        return component.equals(PLACEHOLDER)
+                || !(component.contains("{") || component.contains("}"));
+    }
+
+    private static String literalPrefix(String text) {
+        var prefix = new StringBuilder();
+        for (String component : text.split("\\.", -1)) {
+            if (component.isEmpty() || component.equals(PLACEHOLDER)) {
+                break;
+            }
+            prefix.append(component).append('.');
+        }
+        return prefix.toString();
+    }
+
+    /**
+     * Returns an authid as a URI component: dots, {@code #}, {@code %} and whitespace are
+     * percent-encoded in UTF-8. Returns the same instance if it has none of them.
+     */
+    public static String toComponent(String authid) {
+        if (isVerbatim(authid)) {
+            return authid;
+        }
+        var component = new StringBuilder();
+        for (char c : authid.toCharArray()) {
+            String text = String.valueOf(c);
+            // An unpaired surrogate has no UTF-8 form. It stays, and matches no valid URI.
+            boolean isKept = Character.isSurrogate(c) || isVerbatim(text);
+            component.append(isKept ? text : PERCENT.formatHex(text.getBytes(UTF_8)));
+        }
+        return component.toString();
+    }
+
+    private static boolean isVerbatim(String text) {
+        return !text.contains(".") && !text.contains("%") && Uri.of(text).isValid(UriRule.LOOSE);
+    }
+
+    /**
+     * Returns the pattern of one user.
+     *
+     * @param component a non-empty result of {@link #toComponent}
+     */
+    public Uri expand(String component) {
+        return Uri.of(text.replace(PLACEHOLDER, component));
+    }
+}
