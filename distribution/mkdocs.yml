@@ -76,6 +76,7 @@ nav:
           - Writing a plug-in: guides/writing-a-plugin.md
           - Writing a connector: guides/writing-a-connector.md
           - Writing an authentication method: guides/writing-an-auth-method.md
+          - Writing an interceptor: guides/interceptors.md
           - Writing a serializer: guides/writing-a-serializer.md
       - Migration:
           - Migrating from Bondy: guides/migrating-from-bondy.md

@@ -12,6 +12,7 @@ const nearLimit = (metric) => (value, scrape) => value > 0.8 * scrape.value(metr
 const PROBLEM_PAGES = {
   api_failed: 'apis',
   authorizer_missing: 'bundles',
+  interceptor_missing: 'bundles',
   bridge_link_down: 'bridges',
   bridge_mapping_blocked: 'bridges',
   bundle_failed: 'bundles',

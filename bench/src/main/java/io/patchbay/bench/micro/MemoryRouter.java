@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,11 @@ final class MemoryRouter implements SessionContext {
         } finally {
             Files.delete(file);
         }
+    }
+
+    @Override
+    public Collection<Serializer> serializers() {
+        return serializers.values();
     }
 
     /** Connects a new client without joining the realm. */

@@ -5,7 +5,7 @@ import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
-import io.patchbay.spi.deploy.RequiredAuthorizer;
+import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
@@ -37,10 +37,10 @@ final class AuthorizerRegistry {
 
     private final BooleanSupplier isStopping;
     private final Map<Authorizer, String> bundles = new LinkedHashMap<>();
-    private final List<RequiredAuthorizer> required = new ArrayList<>();
+    private final List<RequiredPlugin> required = new ArrayList<>();
     private final ProblemReporter problems = new ProblemReporter();
     private volatile List<Authorizer> active = List.of();
-    private volatile List<RequiredAuthorizer> missing = List.of();
+    private volatile List<RequiredPlugin> missing = List.of();
     private volatile CompletableFuture<Void> available = CompletableFuture.allOf();
     private volatile CompletableFuture<Boolean> deployed = CompletableFuture.completedFuture(true);
 
@@ -61,19 +61,19 @@ final class AuthorizerRegistry {
         update();
     }
 
-    synchronized void require(RequiredAuthorizer requirement) {
+    synchronized void require(RequiredPlugin requirement) {
         required.add(requirement);
         update();
     }
 
-    synchronized void release(RequiredAuthorizer requirement) {
+    synchronized void release(RequiredPlugin requirement) {
         required.remove(requirement);
         update();
     }
 
     private void update() {
-        List<RequiredAuthorizer> before = missing;
-        List<RequiredAuthorizer> after = required.stream().filter(this::isMissing).toList();
+        List<RequiredPlugin> before = missing;
+        List<RequiredPlugin> after = required.stream().filter(this::isMissing).toList();
         var authorizers = new ArrayList<>(bundles.keySet());
         if (!after.isEmpty()) {
             authorizers.addFirst(new Placeholder());
@@ -81,7 +81,7 @@ final class AuthorizerRegistry {
         }
         active = List.copyOf(authorizers);
         missing = after;
-        if (after.stream().noneMatch(requirement -> requirement.problem().isEmpty())) {
+        if (after.stream().noneMatch(requirement -> requirement.isDeploying())) {
             deployed.complete(true);
         } else if (deployed.isDone()) {
             deployed = new CompletableFuture<>();
@@ -90,8 +90,8 @@ final class AuthorizerRegistry {
             LOG.info("No authorizer is missing; serving requests");
         }
         var faults = new HashMap<String, String>();
-        for (RequiredAuthorizer requirement : after) {
-            boolean isFault = !requirement.problem().isEmpty() && !isStopping.getAsBoolean();
+        for (RequiredPlugin requirement : after) {
+            boolean isFault = !requirement.isDeploying() && !isStopping.getAsBoolean();
             if (isFault) {
                 faults.put(requirement.bundle(), describe(requirement));
             }
@@ -107,7 +107,7 @@ final class AuthorizerRegistry {
         problems.close();
     }
 
-    private boolean isMissing(RequiredAuthorizer requirement) {
+    private boolean isMissing(RequiredPlugin requirement) {
         return Collections.frequency(bundles.values(), requirement.bundle()) < requirement.count();
     }
 
@@ -139,7 +139,7 @@ final class AuthorizerRegistry {
         }
     }
 
-    private static String describe(RequiredAuthorizer requirement) {
+    private static String describe(RequiredPlugin requirement) {
         String problem = requirement.problem();
         return "the authorizer of bundle %s is missing: %s"
                 .formatted(

@@ -2,6 +2,7 @@ package io.patchbay.core;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
+import io.patchbay.api.intercept.Interceptor;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
@@ -22,7 +23,7 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.Deployment;
-import io.patchbay.spi.deploy.RequiredAuthorizer;
+import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.Store;
@@ -99,7 +100,7 @@ public final class Router {
     public Router(BundleContext bundle, Map<String, Object> properties) {
         this.handshakeService =
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
-        handshakeService.setAuthorizersDeployed(context.authorizerRegistry()::deployed);
+        handshakeService.setPluginsDeployed(context::pluginsDeployed);
         this.connections = new ClientConnections(context, handshakeService);
         applySettings(settings.load(properties));
         this.localLoopWatch = LoopWatchdog.watch(localLoop);
@@ -115,6 +116,7 @@ public final class Router {
     @Deactivate
     void deactivate() {
         context.authorizerRegistry().close();
+        context.interceptorRegistry().close();
         directory.close();
         connections.closeAll(STOP_GOODBYE_TIMEOUT);
         realms.close();
@@ -196,8 +198,12 @@ public final class Router {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addAuthorizer(Authorizer authorizer, ServiceReference<Authorizer> reference) {
+        addAuthorizerOf(bundleOf(reference), authorizer);
+    }
+
+    private static String bundleOf(ServiceReference<?> reference) {
         Bundle provider = reference.getBundle(); // null if already unregistered
-        addAuthorizerOf(provider == null ? "" : provider.getSymbolicName(), authorizer);
+        return provider == null ? "" : provider.getSymbolicName();
     }
 
     void addAuthorizerOf(String bundle, Authorizer authorizer) {
@@ -211,12 +217,27 @@ public final class Router {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addRequiredAuthorizer(RequiredAuthorizer requirement) {
-        context.authorizerRegistry().require(requirement);
+    void addInterceptor(Interceptor interceptor, ServiceReference<Interceptor> reference) {
+        context.interceptorRegistry().add(interceptor, bundleOf(reference));
     }
 
-    void removeRequiredAuthorizer(RequiredAuthorizer requirement) {
-        context.authorizerRegistry().release(requirement);
+    void removeInterceptor(Interceptor interceptor) {
+        context.interceptorRegistry().remove(interceptor);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addRequiredPlugin(RequiredPlugin requirement) {
+        switch (requirement.kind()) {
+            case AUTHORIZER -> context.authorizerRegistry().require(requirement);
+            case INTERCEPTOR -> context.interceptorRegistry().require(requirement);
+        }
+    }
+
+    void removeRequiredPlugin(RequiredPlugin requirement) {
+        switch (requirement.kind()) {
+            case AUTHORIZER -> context.authorizerRegistry().release(requirement);
+            case INTERCEPTOR -> context.interceptorRegistry().release(requirement);
+        }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -340,9 +361,12 @@ public final class Router {
         if (!realms.areLoaded()) {
             return Optional.of(directory.pendingReason());
         }
-        Optional<String> missingAuthorizer = context.authorizerRegistry().unmetCondition();
-        if (missingAuthorizer.isPresent()) {
-            return missingAuthorizer;
+        Optional<String> missingPlugin =
+                context.authorizerRegistry()
+                        .unmetCondition()
+                        .or(context.interceptorRegistry()::unmetCondition);
+        if (missingPlugin.isPresent()) {
+            return missingPlugin;
         }
         if (context.serializers().isEmpty()) {
             return Optional.of("no serializer is deployed");

@@ -3,6 +3,8 @@ package io.patchbay.core;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.intercept.InterceptorRegistry;
+import io.patchbay.core.intercept.InterceptorTable;
 import io.patchbay.core.runtime.LoopRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
@@ -24,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The settings, serializers, authorizers and counters shared by all sessions. Thread-safe. */
+/** The settings, serializers, plug-ins and counters shared by all sessions. Thread-safe. */
 final class RouterContext implements RouterHost {
     /**
      * Commonly deployed serializers. The first serializer in the resulting order encodes payloads
@@ -37,6 +39,7 @@ final class RouterContext implements RouterHost {
 
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final AuthorizerRegistry authorizers = new AuthorizerRegistry(this::isDraining);
+    private final InterceptorRegistry interceptors = new InterceptorRegistry(this::isDraining);
     private final LoopRegistry loops = new LoopRegistry();
     private final RouterCounters counters = new RouterCounters();
     private final Map<Uri, NodeQueries.Handler> queryHandlers = new ConcurrentHashMap<>();
@@ -152,6 +155,23 @@ final class RouterContext implements RouterHost {
 
     AuthorizerRegistry authorizerRegistry() {
         return authorizers;
+    }
+
+    @Override
+    public InterceptorTable interceptors() {
+        return interceptors.table();
+    }
+
+    InterceptorRegistry interceptorRegistry() {
+        return interceptors;
+    }
+
+    /**
+     * Returns a future that is complete unless new sessions would be refused by a starting plug-in.
+     */
+    CompletableFuture<Boolean> pluginsDeployed() {
+        CompletableFuture<Boolean> deployed = authorizers.deployed();
+        return deployed.isDone() ? interceptors.started() : deployed;
     }
 
     @Override

@@ -56,6 +56,7 @@ public final class RouterServices {
     public RouterServices(BundleContext bundle, @Reference Router router) {
         this.bundle = bundle;
         this.router = router;
+        router.context().interceptorRegistry().startServing();
         this.pendingStart = new PendingStart(bundle);
         pendingStart.setPending(true);
         router.directory()

@@ -17,6 +17,8 @@ import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
+import io.patchbay.core.intercept.InterceptorRegistry;
+import io.patchbay.core.intercept.InterceptorTable;
 import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
@@ -111,6 +113,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     private final Map<Uri, NodeQueries.Handler> queryHandlers = new ConcurrentHashMap<>();
     private final HybridLogicalClock clock = HybridLogicalClock.ofMicros(this::now);
     private final List<Authorizer> authorizers = new ArrayList<>();
+    private final InterceptorRegistry interceptors = new InterceptorRegistry(() -> true);
     private final List<ManualLoop> loops;
     private final Map<EventLoopExecutor, LoopState> states = new HashMap<>();
     private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
@@ -563,6 +566,15 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     @Override
     public List<Authorizer> authorizers() {
         return authorizers;
+    }
+
+    @Override
+    public InterceptorTable interceptors() {
+        return interceptors.table();
+    }
+
+    public InterceptorRegistry interceptorRegistry() {
+        return interceptors;
     }
 
     @Override

@@ -28,7 +28,7 @@ import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.Deployment;
-import io.patchbay.spi.deploy.RequiredAuthorizer;
+import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.ManualLoop;
@@ -466,9 +466,11 @@ class RouterTest {
         TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         client.join(RouterKit.REALM);
         AuthorizerRegistry registry = router.context().authorizerRegistry();
-        var requirement = new RequiredAuthorizer("acme", 2, "it does not resolve");
+        var requirement =
+                new RequiredPlugin(
+                        RequiredPlugin.Kind.AUTHORIZER, "acme", 2, "it does not resolve");
         Authorizer last = (session, action, uri, match) -> Decision.ALLOW;
-        router.addRequiredAuthorizer(requirement);
+        router.addRequiredPlugin(requirement);
         registry.add((session, action, uri, match) -> Decision.ALLOW, "acme");
         registry.add((session, action, uri, match) -> Decision.ALLOW, "other");
 
@@ -489,13 +491,13 @@ class RouterTest {
         assertThat(client.next(Message.Error.class).error())
                 .isEqualTo(WampError.AUTHORIZATION_FAILED);
 
-        router.removeRequiredAuthorizer(requirement);
+        router.removeRequiredPlugin(requirement);
         assertThat(client.subscribe("com.example.other")).isPositive();
     }
 
     @Test
     void defersLoginsWhileAuthorizerIsBeingDeployed() {
-        router.addRequiredAuthorizer(new RequiredAuthorizer("acme", 1, ""));
+        router.addRequiredPlugin(new RequiredPlugin(RequiredPlugin.Kind.AUTHORIZER, "acme", 1, ""));
         TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
 
         client.send(new Message.Hello(Uri.of(RouterKit.REALM), TestClient.ALL_ROLES));
@@ -508,7 +510,9 @@ class RouterTest {
 
     @Test
     void doesNotRefuseCallsOfAuthenticatorsWhileAuthorizerIsMissing() {
-        router.addRequiredAuthorizer(new RequiredAuthorizer("acme", 1, "it does not resolve"));
+        router.addRequiredPlugin(
+                new RequiredPlugin(
+                        RequiredPlugin.Kind.AUTHORIZER, "acme", 1, "it does not resolve"));
 
         var error =
                 router.newLocalSessions()
@@ -548,7 +552,7 @@ class RouterTest {
 
     @Test
     void refusesMessagesAndDefersRoutesOfComponentsWhileAuthorizerIsMissing() {
-        router.addRequiredAuthorizer(new RequiredAuthorizer("acme", 1, ""));
+        router.addRequiredPlugin(new RequiredPlugin(RequiredPlugin.Kind.AUTHORIZER, "acme", 1, ""));
         var identity = new Identity("bridge", Identity.TRUSTED, "local", "test", Dict.EMPTY);
         LocalSession component =
                 router.newLocalSessions().open(Uri.of(RouterKit.REALM), identity).orElseThrow();

@@ -16,7 +16,7 @@ import io.patchbay.deployer.repository.BundleJar;
 import io.patchbay.deployer.repository.BundleRepository;
 import io.patchbay.deployer.repository.InvalidBundleException;
 import io.patchbay.spi.deploy.Deployment;
-import io.patchbay.spi.deploy.RequiredAuthorizer;
+import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
@@ -76,7 +76,7 @@ final class Deployer {
     private final ComponentInspector inspector;
     private final DeploymentLog log;
     private final Supplier<Duration> timeout;
-    private final AuthorizerRequirements authorizers;
+    private final PluginRequirements requirements;
     private final ProblemReporter problems = new ProblemReporter();
     private final Semaphore wakeUp = new Semaphore(0);
 
@@ -94,7 +94,7 @@ final class Deployer {
 
     private Set<String> features = Set.of();
     private Set<String> featureBundles = Set.of();
-    private List<String> requiredAuthorizers = List.of();
+    private Map<RequiredPlugin.Kind, List<String>> requiredPlugins = Map.of();
     private boolean isStarting = true;
     private volatile boolean isStopping;
     private volatile Optional<String> unmetCondition = Optional.of("bundles are starting");
@@ -116,7 +116,7 @@ final class Deployer {
         this.inspector = inspector;
         this.log = log;
         this.timeout = timeout;
-        this.authorizers = new AuthorizerRequirements(context);
+        this.requirements = new PluginRequirements(context);
         loadFeatures();
         repository.scan(null, log::rejected);
     }
@@ -155,25 +155,30 @@ final class Deployer {
             repository.scan(Set.of(file), log::rejected);
         }
         repository.retryRejected();
-        publishAuthorizers();
+        publishRequirements();
         wakeUp.release();
     }
 
-    /** Sets the bundles that must provide an authorizer even if they are not deployed. */
-    synchronized void setRequiredAuthorizers(List<String> names) {
-        requiredAuthorizers = names;
-        publishAuthorizers();
+    /** Sets the bundles that must provide a plug-in even if they are not deployed. */
+    synchronized void setRequiredPlugins(Map<RequiredPlugin.Kind, List<String>> names) {
+        requiredPlugins = names;
+        publishRequirements();
     }
 
-    private void publishAuthorizers() {
+    private void publishRequirements() {
         List<BundleJar> jars = running.values().stream().map(InstalledBundle::jar).toList();
-        authorizers.publish(
-                AuthorizerRequirements.of(
-                        requiredAuthorizers, repository, jars, this::authorizerProblem));
+        var all = new ArrayList<RequiredPlugin>();
+        for (RequiredPlugin.Kind kind : RequiredPlugin.Kind.values()) {
+            List<String> configured = requiredPlugins.getOrDefault(kind, List.of());
+            all.addAll(
+                    PluginRequirements.of(
+                            kind, configured, repository, jars, name -> pluginProblem(kind, name)));
+        }
+        requirements.publish(all);
     }
 
-    /** See {@link RequiredAuthorizer#problem}. Returns empty if no jar of the bundle can run. */
-    private Optional<String> authorizerProblem(String name) {
+    /** See {@link RequiredPlugin#problem}. Returns empty if no jar of the bundle can run. */
+    private Optional<String> pluginProblem(RequiredPlugin.Kind kind, String name) {
         InstalledBundle current = running.get(name);
         if (current == null || changes.containsKey(name)) {
             boolean isDeploying = current != null || repository.selected().containsKey(name);
@@ -183,7 +188,12 @@ final class Deployer {
                 .filter(component -> component.state() != ComponentInspector.State.ACTIVE)
                 .map(String::valueOf)
                 .findFirst()
-                .or(() -> Optional.of("it runs, but provides no Authorizer service"));
+                .or(
+                        () ->
+                                Optional.of(
+                                        "it runs, but provides no "
+                                                + kind.simpleName()
+                                                + " service"));
     }
 
     /**
@@ -277,7 +287,7 @@ final class Deployer {
                 pending.computeIfAbsent(name, this::announce);
             }
         }
-        publishAuthorizers();
+        publishRequirements();
         if (plan.isEmpty()) {
             finish();
         }
@@ -370,7 +380,7 @@ final class Deployer {
                 default -> committed(current, next);
             }
         }
-        publishAuthorizers();
+        publishRequirements();
         save();
         wakeUp.release();
     }

@@ -84,7 +84,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                         new ComponentInspector(components),
                         log,
                         this::timeout);
-        deployer.setRequiredAuthorizers(settings.get().requiredAuthorizers());
+        deployer.setRequiredPlugins(settings.get().requiredPlugins());
         var procedures = new DeployerProcedures(deployer, this::compareNodes, this::isApiEnabled);
         context.registerService(ManagementProcedures.class, procedures, null);
         context.registerService(ClusterProtocol.class, inventory, null);
@@ -141,8 +141,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
     @Modified
     void modified(Map<String, Object> properties) {
         settings.update(
-                properties,
-                changed -> deployer.setRequiredAuthorizers(changed.requiredAuthorizers()));
+                properties, changed -> deployer.setRequiredPlugins(changed.requiredPlugins()));
     }
 
     @Deactivate

@@ -3,9 +3,11 @@ package io.patchbay.deployer;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsFile;
+import io.patchbay.spi.deploy.RequiredPlugin;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** The settings of the deployer. */
 @SettingsFile(pid = DeployerComponent.PID)
@@ -27,4 +29,17 @@ record DeployerSettings(
                         "Comma-separated symbolic names of the bundles without whose"
                                 + " `Authorizer` the node refuses requests, even if their jars are"
                                 + " missing.")
-                List<String> requiredAuthorizers) {}
+                List<String> requiredAuthorizers,
+        @Setting(key = "interceptors.required")
+                @Description(
+                        "Comma-separated symbolic names of the bundles without whose"
+                                + " `Interceptor` the node rejects calls and publications, even if"
+                                + " their jars are missing.")
+                List<String> requiredInterceptors) {
+
+    Map<RequiredPlugin.Kind, List<String>> requiredPlugins() {
+        return Map.of(
+                RequiredPlugin.Kind.AUTHORIZER, requiredAuthorizers,
+                RequiredPlugin.Kind.INTERCEPTOR, requiredInterceptors);
+    }
+}

@@ -162,8 +162,7 @@ public final class SecurityComponent
                         authentication.passwordHasher,
                         authentication::throttle,
                         directory,
-                        (session, action, uri, match) ->
-                                plugins.findVeto(session, action, uri, match));
+                        () -> plugins);
         executor.addListener(this::publish);
         this.revoker = new SessionRevoker(directory, repository, executor);
         this.adminBootstrap =

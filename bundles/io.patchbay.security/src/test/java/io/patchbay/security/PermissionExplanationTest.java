@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Session;
+import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.AuthorizerPlugins.Veto;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.List;
 import java.util.Map;
 
 /** Tests that a permission check and a session give the same reason for a decision. */
@@ -61,6 +63,27 @@ class PermissionExplanationTest {
         assertThat(report.string("message"))
                 .contains(difference)
                 .isEqualTo(joe.permissions().explain(Action.CALL, Uri.of(uri), MatchPolicy.EXACT));
+    }
+
+    @Test
+    void namesTheInterceptorsOfAnAllowedRequest() {
+        node.plugins =
+                new AuthorizerPlugins() {
+                    @Override
+                    public Veto findVeto(
+                            Session session, Action action, Uri uri, MatchPolicy match) {
+                        return null;
+                    }
+
+                    @Override
+                    public List<String> interceptorsOf(Uri realm, Action action, Uri uri) {
+                        return List.of("acme/Check");
+                    }
+                };
+
+        assertThat(explain("cart").strings("interceptors")).containsExactly("acme/Check");
+        assertThat(explain("cart").string("message")).endsWith("interceptors [acme/Check]");
+        assertThat(explain("other").has("interceptors")).isFalse();
     }
 
     @Test

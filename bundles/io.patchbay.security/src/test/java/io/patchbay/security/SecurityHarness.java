@@ -96,8 +96,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
                                 new RealmPasswordHasher(fixture.hashExecutor()),
                                 logins::throttle,
                                 directory,
-                                (session, action, uri, match) ->
-                                        plugins.findVeto(session, action, uri, match)),
+                                () -> plugins),
                         new TicketProcedures(tickets).procedures(),
                         tokens.procedures())
                 .flatMap(Collection::stream)

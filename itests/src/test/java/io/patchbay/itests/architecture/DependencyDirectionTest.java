@@ -264,7 +264,7 @@ class DependencyDirectionTest {
         List<List<String>> layers =
                 List.of(
                         List.of("registry", "runtime", "balance"),
-                        List.of("quota"),
+                        List.of("quota", "intercept"),
                         List.of("session"),
                         List.of("remote"),
                         List.of("broker", "dealer"),

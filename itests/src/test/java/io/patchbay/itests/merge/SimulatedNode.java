@@ -169,7 +169,7 @@ final class SimulatedNode implements AutoCloseable {
                                 CLEAR_TEXT,
                                 () -> null,
                                 directory,
-                                (session, action, uri, match) -> null),
+                                () -> (session, action, uri, match) -> null),
                         new TicketProcedures(
                                         new TicketIssuer(impatientAuthority, tickets.settings()))
                                 .procedures(),

@@ -2,6 +2,7 @@ package io.patchbay.api.intercept;
 
 import io.patchbay.api.session.Session;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.OpaquePayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -36,11 +37,12 @@ public record InterceptedMessage(
     }
 
     /**
-     * Returns whether the sender uses payload passthru mode, in which the payload is opaque. Any
-     * sender can claim this, so an interceptor that enforces a rule should not exempt the message.
+     * Returns whether the sender uses payload passthru mode or Autobahn's {@code enc_algo}, with
+     * which the payload is opaque. Any sender can claim this, so an interceptor that enforces a
+     * rule should not exempt the message.
      */
     public boolean isPassthru() {
-        return options.get("ppt_scheme") != null;
+        return options.get("ppt_scheme") != null || OpaquePayload.isAnnounced(options);
     }
 
     /** Returns a copy with another payload. */

@@ -14,7 +14,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * <p>Interceptors fail closed. While a deployed bundle that imports this package lacks one of its
  * interceptors, the node rejects the messages that the interceptor selected last with {@code
  * wamp.error.unavailable}, or all messages that can be intercepted if it has not selected any since
- * the node started.
+ * the node started. A bundle that is added to a running node rejects nothing while it starts.
  */
 @ConsumerType
 public interface Interceptor {
@@ -28,7 +28,7 @@ public interface Interceptor {
     /**
      * Decides what happens to a selected message. Called concurrently on event loops, in order per
      * publisher or caller; must not block. An exception rejects the message with {@link
-     * Verdict#FAILED}.
+     * io.patchbay.api.session.WampException#INTERCEPTOR_FAILED}.
      */
     Verdict intercept(InterceptedMessage message);
 

@@ -9,9 +9,6 @@ import java.util.Objects;
 
 /** The decision of an {@link Interceptor} on one message. Immutable. */
 public sealed interface Verdict {
-    /** The error for a message whose interceptor threw an exception or left an invalid payload. */
-    Uri FAILED = Uri.of("bondy.error.interceptor_failed");
-
     /** Passes the message on unchanged. */
     static Verdict accept() {
         return new Accept("");
@@ -52,8 +49,9 @@ public sealed interface Verdict {
 
     /**
      * Rejects the message. The caller gets an ERROR, and so does a publisher that asked for an
-     * acknowledgement. A call that is still running is interrupted. A bridge retries a record after
-     * {@code wamp.error.unavailable}.
+     * acknowledgement. A call that is still running is interrupted. A bridge makes the record a
+     * dead letter at once after {@code wamp.error.invalid_argument} or {@code
+     * wamp.error.not_authorized}.
      *
      * @param error the URI of the ERROR, such as {@code wamp.error.invalid_argument}
      * @param message the ERROR's only positional argument, which also appears in traces and is

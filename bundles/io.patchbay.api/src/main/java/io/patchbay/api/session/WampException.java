@@ -13,6 +13,9 @@ public final class WampException extends RuntimeException {
     /** The URI of the ERROR or ABORT with which a realm's quota refuses a client. */
     public static final Uri QUOTA_EXCEEDED = Uri.of("bondy.error.quota_exceeded");
 
+    /** The URI of the ERROR for a message whose interceptor threw or left an invalid payload. */
+    public static final Uri INTERCEPTOR_FAILED = Uri.of("bondy.error.interceptor_failed");
+
     private static final long serialVersionUID = 1;
 
     private final transient Uri error;

@@ -29,9 +29,13 @@ enum FailureKind {
                     WampError.OPTION_NOT_ALLOWED,
                     WampError.PAYLOAD_SIZE_EXCEEDED);
 
-    /** A record can make its callee fail, hang or crash. */
+    /** A record can make its callee or an interceptor fail, hang or crash. */
     private static final Set<Uri> CALLEE_ERRORS =
-            Set.of(Uri.of("wamp.error.runtime_error"), WampError.TIMEOUT, WampError.CANCELED);
+            Set.of(
+                    Uri.of("wamp.error.runtime_error"),
+                    WampError.TIMEOUT,
+                    WampError.CANCELED,
+                    WampException.INTERCEPTOR_FAILED);
 
     static FailureKind of(Throwable cause) {
         if (cause instanceof CancellationException) {

@@ -279,9 +279,10 @@ public final class Broker {
         RouterSession session = state.session();
         Subscriber subscriber = state.subscriptions().get(message.subscription());
         if (subscriber == null) {
-            RequestValidator.of(session, message).reject(
-                    WampError.NO_SUCH_SUBSCRIPTION,
-                    "this session has no subscription " + message.subscription());
+            RequestValidator.of(session, message)
+                    .reject(
+                            WampError.NO_SUCH_SUBSCRIPTION,
+                            "this session has no subscription " + message.subscription());
         } else {
             state.subscriptions().remove(message.subscription());
             remove(subscriber);
@@ -342,13 +343,17 @@ public final class Broker {
         state.session().releaseAll(state.subscriptions(), this::remove);
     }
 
-    public void publish(RouterSession session, Publish message) {
-        boolean isSilent = !PublishOptions.isAcknowledged(message.options());
+    public void publish(RouterSession session, Publish received) {
+        boolean isSilent = !PublishOptions.isAcknowledged(received.options());
         var validator =
                 new RequestValidator(
-                        session, Message.PUBLISH, message.request(), message.topic(), isSilent);
-        PublishOptions options = authorizeAndParse(validator, message);
+                        session, Message.PUBLISH, received.request(), received.topic(), isSilent);
+        PublishOptions options = authorizeAndParse(validator, received);
         if (options == null) {
+            return;
+        }
+        Publish message = validator.interceptOrReject(received);
+        if (message == null) {
             return;
         }
         policy.counters().publications.increment();

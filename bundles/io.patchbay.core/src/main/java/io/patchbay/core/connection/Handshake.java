@@ -192,9 +192,9 @@ public final class Handshake {
 
     private void join(Realm found) {
         // Clients subscribe and register only once after joining, so that must not be refused.
-        CompletableFuture<Boolean> authorizers = service.authorizersDeployed();
-        if (!authorizers.isDone() && !found.uri().equals(RealmDirectory.MASTER)) {
-            runAsyncStep(() -> CompletableFuture.anyOf(authorizers, canceled), done -> findRealm());
+        CompletableFuture<Boolean> plugins = service.pluginsDeployed();
+        if (!plugins.isDone() && !found.uri().equals(RealmDirectory.MASTER)) {
+            runAsyncStep(() -> CompletableFuture.anyOf(plugins, canceled), done -> findRealm());
             return;
         }
         RealmSecurity current = found.security();

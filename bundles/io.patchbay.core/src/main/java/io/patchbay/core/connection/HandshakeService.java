@@ -49,7 +49,7 @@ public final class HandshakeService {
                     List.of("realm"),
                     List.of("method", "outcome"));
     private final Set<Deployment> deployments = ConcurrentHashMap.newKeySet();
-    private volatile Supplier<CompletableFuture<Boolean>> authorizersDeployed =
+    private volatile Supplier<CompletableFuture<Boolean>> pluginsDeployed =
             () -> CompletableFuture.completedFuture(true);
     private final ServingGate gate;
     private volatile @Nullable Uri defaultRealm;
@@ -82,13 +82,13 @@ public final class HandshakeService {
         return deployments;
     }
 
-    /** Sets the source of a future that is incomplete while an authorizer is being deployed. */
-    public void setAuthorizersDeployed(Supplier<CompletableFuture<Boolean>> source) {
-        authorizersDeployed = source;
+    /** Sets the source of a future that is incomplete while logins must wait for a plug-in. */
+    public void setPluginsDeployed(Supplier<CompletableFuture<Boolean>> source) {
+        pluginsDeployed = source;
     }
 
-    CompletableFuture<Boolean> authorizersDeployed() {
-        return authorizersDeployed.get();
+    CompletableFuture<Boolean> pluginsDeployed() {
+        return pluginsDeployed.get();
     }
 
     public ServingGate gate() {

@@ -2,11 +2,13 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.Interception;
 import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
 import io.patchbay.wamp.Message.ToClient;
@@ -234,13 +236,21 @@ final class CallerSide {
     }
 
     /** Forwards the callee's final answer, or fails the call if the caller's queue is full. */
-    static void forward(PendingCall call, CalleeSide.ResponseFactory response, Payload payload) {
+    static void forward(PendingCall call, CalleeSide.ResponseFactory factory, Payload payload) {
         RouterSession caller = call.caller;
         if (!call.callerState.calls().isOpen(call)) {
             return;
         }
-        switch (caller.queue().offer(Kind.RESULT, payload.length(), call.callee)) {
-            case ACCEPTED, SENDER_PAUSED -> complete(call, response.create(payload), "");
+        ToClient received = factory.create(payload);
+        var response =
+                received instanceof Result result
+                        ? CallInterception.result(call, result, false)
+                        : CallInterception.error(call, (Message.Error) received);
+        if (response == null) {
+            return;
+        }
+        switch (caller.queue().offer(Kind.RESULT, response.payload().length(), call.callee)) {
+            case ACCEPTED, SENDER_PAUSED -> complete(call, response, "");
             case QUEUE_FULL -> fail(call, WampError.UNAVAILABLE, SLOW);
             case NO_MEMORY -> fail(call, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
@@ -345,13 +355,32 @@ final class CallerSide {
         cancelInvocation(call, CancelMode.KILL_NO_WAIT, error);
     }
 
+    /** Fails the call with an interceptor's error, and interrupts the callee if it is running. */
+    static void failIntercepted(
+            PendingCall call, Interception.Rejected rejected, boolean isRunning) {
+        Uri error = rejected.error();
+        call.caller.counters().rejected(error);
+        complete(
+                call,
+                new Message.Error(
+                        Message.CALL, call.request, Dict.EMPTY, error, rejected.payload()),
+                rejected.text());
+        if (isRunning) {
+            cancelInvocation(call, CancelMode.KILL_NO_WAIT, error);
+        }
+    }
+
     /** Sends a progressive result if the call is still open. */
-    static void progress(PendingCall call, Result result) {
+    static void progress(PendingCall call, Result received) {
         RouterSession caller = call.caller;
         if (!call.callerState.calls().isOpen(call)) {
             return;
         }
         call.isPinned = true;
+        Result result = CallInterception.result(call, received, true);
+        if (result == null) {
+            return;
+        }
         Callee callee = call.callee;
         int bytes = result.payload().length();
         if (caller.queue().offer(Kind.PROGRESSIVE_RESULT, bytes, callee).isRefused()) {

@@ -2,7 +2,6 @@ package io.patchbay.core.dealer;
 
 import static io.patchbay.core.dealer.CallerSide.CALLEE_LEFT;
 
-import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
@@ -132,7 +131,8 @@ public final class Dealer {
             validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
             return;
         }
-        if (builtIns.get().tryHandle(caller, message)) {
+        Call accepted = validator.interceptOrReject(message);
+        if (accepted == null || builtIns.get().tryHandle(caller, accepted)) {
             return;
         }
         Registration registration = registrations.find(procedure);
@@ -146,7 +146,7 @@ public final class Dealer {
             return;
         }
 
-        invoke(state, message, options, callee);
+        invoke(state, accepted, options, callee);
     }
 
     private static void invoke(
@@ -288,7 +288,10 @@ public final class Dealer {
         }
         try {
             call.expectsMore = CallOptions.isProgress(message.options());
-            CallerSide.continueCall(call, call.expectsMore, message.payload());
+            Payload payload = CallInterception.continuation(call, message.payload());
+            if (payload != null) {
+                CallerSide.continueCall(call, call.expectsMore, payload);
+            }
         } catch (InvalidOptionException e) {
             CallerSide.abort(call, WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         }
@@ -312,12 +315,14 @@ public final class Dealer {
             builtIns.get().cancel(caller, message.request());
             return;
         }
-        RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure).step(TraceStep.Kind.RECEIVED, "");
+        RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure)
+                .step(TraceStep.Kind.RECEIVED, "");
         CallerSide.cancel(call, mode, WampError.CANCELED);
     }
 
     /**
-     * Cancels a call as the end of the caller's session would, so that the call canceling feature is not required.
+     * Cancels a call as the end of the caller's session would, so that the call canceling feature
+     * is not required.
      */
     public void abandon(DealerSession state, long request) {
         PendingCall call = state.calls().get(request);

@@ -60,6 +60,10 @@ public final class RouterCounters {
             counter(
                     "patchbay_publishes_rejected_total",
                     "Unacknowledged publications rejected without an ERROR");
+    public final LongAdder interceptorRejections =
+            counter(
+                    "patchbay_interceptor_rejections_total",
+                    "Messages rejected by an interceptor, or because one failed or was missing");
     public final LongAdder invocationsRejected =
             counter(
                     "patchbay_invocations_rejected_total",

@@ -2,6 +2,7 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
+import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Session;
 import io.patchbay.spi.realm.AuthorizerPlugins;
@@ -22,6 +23,17 @@ public record PluginVetoes(SessionContext context) implements AuthorizerPlugins 
     @Override
     public @Nullable Veto findVeto(Session session, Action action, Uri uri, MatchPolicy match) {
         return find(context.authorizers(), session, action, uri, match);
+    }
+
+    @Override
+    public List<String> interceptorsOf(Uri realm, Action action, Uri uri) {
+        if (action != Action.CALL && action != Action.PUBLISH) {
+            return List.of();
+        }
+        MessageKind kind = action == Action.CALL ? MessageKind.CALL : MessageKind.PUBLICATION;
+        return context.interceptors().chainOf(kind, realm, uri).stream()
+                .map(String::valueOf)
+                .toList();
     }
 
     static @Nullable Veto find(

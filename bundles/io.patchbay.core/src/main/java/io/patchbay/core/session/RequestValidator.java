@@ -1,5 +1,6 @@
 package io.patchbay.core.session;
 
+import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.quota.SessionQuota;
@@ -8,8 +9,10 @@ import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TrafficMonitor;
 import io.patchbay.spi.traffic.TrafficMonitor.UriKind;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.WampError;
@@ -134,16 +137,55 @@ public record RequestValidator(
         return refusal == null || reject(WampException.QUOTA_EXCEEDED, refusal);
     }
 
+    /** Returns the publication as its interceptors leave it, or rejects it and returns null. */
+    public Message.@Nullable Publish interceptOrReject(Message.Publish message) {
+        var interception = Interception.of(session, MessageKind.PUBLICATION, message.topic());
+        if (interception == null) {
+            return message;
+        }
+        Payload payload = passOrReject(interception, message.options(), message.payload());
+        return payload == null
+                ? null
+                : new Message.Publish(id, message.options(), message.topic(), payload);
+    }
+
+    /** Returns the call as its interceptors leave it, or rejects it and returns {@code null}. */
+    public Message.@Nullable Call interceptOrReject(Message.Call message) {
+        var interception = Interception.of(session, MessageKind.CALL, message.procedure());
+        if (interception == null) {
+            return message;
+        }
+        Payload payload = passOrReject(interception, message.options(), message.payload());
+        return payload == null
+                ? null
+                : new Message.Call(id, message.options(), message.procedure(), payload);
+    }
+
+    private @Nullable Payload passOrReject(
+            Interception interception, Dict options, Payload payload) {
+        return switch (interception.run(options, payload, null, false, trace())) {
+            case Interception.Passed passed -> passed.payload();
+            case Interception.Rejected rejected -> {
+                reject(rejected.error(), rejected.text(), rejected.payload());
+                yield null;
+            }
+        };
+    }
+
     /** Rejects the request with ERROR, unless it is silent. Always returns {@code false}. */
     public boolean reject(Uri error, String text) {
+        reject(error, text, Payload.of(ErrorTextLimit.truncate(text)));
+        return false;
+    }
+
+    private void reject(Uri error, String text, Payload arguments) {
         session.counters().rejected(error);
         reportRejection(error, text);
         if (isSilent) {
             session.counters().publishesRejected.increment();
         } else {
-            session.send(Message.Error.of(type, id, error, ErrorTextLimit.truncate(text)));
+            session.send(new Message.Error(type, id, Dict.EMPTY, error, arguments));
         }
-        return false;
     }
 
     public void reportRejection(Uri error, String text) {

@@ -6,13 +6,8 @@ import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
-
 /** The router services that in-process sessions and routing channels depend on. Thread-safe. */
 public interface RouterHost extends SessionContext {
-
-    Collection<? extends Format> serializers();
-
     /** Returns the serializer with the given name, or {@code null}. */
     @Nullable Format serializer(String name);
 

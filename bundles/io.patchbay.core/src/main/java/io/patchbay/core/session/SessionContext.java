@@ -1,6 +1,7 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.access.Authorizer;
+import io.patchbay.core.intercept.InterceptorTable;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.spi.cluster.NodeQueries;
@@ -8,7 +9,9 @@ import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.Format;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,13 @@ public interface SessionContext {
     HybridLogicalClock clock();
 
     List<Authorizer> authorizers();
+
+    default InterceptorTable interceptors() {
+        return InterceptorTable.EMPTY;
+    }
+
+    /** Returns the installed formats. The first encodes payloads that have no format. */
+    Collection<? extends Format> serializers();
 
     /** Returns the handlers that other bundles have registered for the queries of other nodes. */
     default Map<Uri, NodeQueries.Handler> queryHandlers() {

@@ -1,5 +1,7 @@
 package io.patchbay.deployer.repository;
 
+import io.patchbay.spi.deploy.RequiredPlugin;
+
 import org.osgi.framework.Constants;
 import org.osgi.framework.Version;
 
@@ -15,6 +17,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -30,7 +33,8 @@ import java.util.zip.CheckedInputStream;
  * @param checksum the hexadecimal SHA-256 hash of the content
  * @param file the name of the jar in {@code deploy/}, or an empty string for the jar of a feature
  * @param modified the modification time of that file in milliseconds, or 0 for the jar of a feature
- * @param authorizers the number of {@code Authorizer} services that the bundle is meant to provide
+ * @param plugins the number of authorizers and interceptors that the bundle is meant to provide, if
+ *     any
  */
 public record BundleJar(
         String name,
@@ -39,7 +43,7 @@ public record BundleJar(
         String checksum,
         String file,
         long modified,
-        int authorizers) {
+        Map<RequiredPlugin.Kind, Integer> plugins) {
 
     /** The magic number, minor version and major version of a class file. */
     private static final int CLASS_HEADER_BYTES = 8;
@@ -79,7 +83,7 @@ public record BundleJar(
                     checksum(path),
                     file,
                     modified,
-                    AuthorizerDetector.count(jar, headers));
+                    PluginDetector.count(jar, headers));
         } catch (IOException e) {
             throw unreadable(e);
         } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.patchbay.deployer.repository;
 
+import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.support.io.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
@@ -193,16 +194,16 @@ public final class BundleRepository {
         return errors;
     }
 
-    /** Returns why each authorizer is rejected or invalid, by symbolic name. */
-    public Map<String, String> unusableAuthorizers() {
+    /** Returns why each plug-in of a kind is rejected or invalid, by symbolic name. */
+    public Map<String, String> unusablePlugins(RequiredPlugin.Kind kind) {
         var problems = new TreeMap<String, String>();
         invalidFiles()
                 .forEach(
                         (file, error) ->
-                                AuthorizerDetector.nameOfInvalid(deploy.resolve(file))
+                                PluginDetector.nameOfInvalid(kind, deploy.resolve(file))
                                         .ifPresent(name -> problems.put(name, error)));
         for (BundleJar jar : jars()) {
-            if (jar.authorizers() > 0) {
+            if (jar.plugins().containsKey(kind)) {
                 rejection(jar).ifPresent(reason -> problems.put(jar.name(), reason));
             }
         }
@@ -266,7 +267,7 @@ public final class BundleRepository {
         String file = jar.name() + "-" + jar.version() + ".jar";
         copy(jar.path(), deploy.resolve(file));
         return new BundleJar(
-                jar.name(), jar.version(), jar.path(), jar.checksum(), file, 0, jar.authorizers());
+                jar.name(), jar.version(), jar.path(), jar.checksum(), file, 0, jar.plugins());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -164,9 +165,14 @@ final class RelayElection {
         Payload payload = Payload.of(id, state.name());
         for (RelayClient client : List.of(localClient, remoteClient)) {
             if (client.isOpen() && !isTopicUnavailable) {
-                client.publish(Dict.EMPTY, TOPIC, payload, error -> isTopicUnavailable = true);
+                client.publish(Dict.EMPTY, TOPIC, payload, this::onPublishRejected);
             }
         }
+    }
+
+    /** A router is briefly unavailable while one of its interceptors is replaced. */
+    private void onPublishRejected(Message.Error error) {
+        isTopicUnavailable |= !error.error().equals(WampError.UNAVAILABLE);
     }
 
     private final class HeartbeatHandler implements RelayClient.EntryHandler {

@@ -78,7 +78,12 @@ record AuthorizeProcedure(
                 evaluation.outcome().isAllowed()
                         ? findObjection(identity, permission, resource, match)
                         : CompletableFuture.completedStage(Optional.empty());
-        return objection.thenApply(found -> Payload.of(report.of(identity, evaluation, found)));
+        List<String> interceptors =
+                GrantRecord.action(permission)
+                        .map(action -> plugins.interceptorsOf(security.uri(), action, resource))
+                        .orElse(List.of());
+        return objection.thenApply(
+                found -> Payload.of(report.of(identity, evaluation, found, interceptors)));
     }
 
     private String permission() {

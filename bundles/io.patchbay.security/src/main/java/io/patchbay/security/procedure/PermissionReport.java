@@ -25,10 +25,14 @@ record PermissionReport(
     }
 
     Map<String, Object> of(
-            Identity identity, GrantEvaluation evaluation, Optional<Objection> objection) {
+            Identity identity,
+            GrantEvaluation evaluation,
+            Optional<Objection> objection,
+            List<String> interceptors) {
+        boolean isAllowed = evaluation.outcome().isAllowed() && objection.isEmpty();
         Map<String, Object> result =
                 result(
-                        evaluation.outcome().isAllowed() && objection.isEmpty(),
+                        isAllowed,
                         objection
                                 .map(Objection::reason)
                                 .orElse(evaluation.outcome().name().toLowerCase(Locale.ROOT)),
@@ -39,6 +43,12 @@ record PermissionReport(
                         evaluation.grants());
         if (evaluation.nearest() != null) {
             result.put("nearest", view(evaluation.nearest().grant()));
+        }
+        if (isAllowed && !interceptors.isEmpty()) {
+            result.put("interceptors", interceptors);
+            result.put(
+                    "message",
+                    result.get("message") + ", subject to the interceptors " + interceptors);
         }
         return result;
     }

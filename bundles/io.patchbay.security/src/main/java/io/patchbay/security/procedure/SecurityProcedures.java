@@ -31,7 +31,7 @@ public final class SecurityProcedures {
             AsyncPasswordHasher hasher,
             Supplier<LoginThrottle> throttle,
             StoredRealmDirectory directory,
-            AuthorizerPlugins plugins) {
+            Supplier<AuthorizerPlugins> plugins) {
         var realms = new RealmOperations(executor, hasher);
         var users = new UserOperations(executor, hasher);
         var groups = new GroupOperations(executor);

@@ -39,13 +39,14 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The {@code bondy.source.*}, {@code bondy.grant.*} and {@code bondy.rbac.*} procedures. */
 record SourceAndGrantProcedures(
         SourceOperations sources,
         GrantOperations grants,
         StoredRealmDirectory directory,
-        AuthorizerPlugins plugins) {
+        Supplier<AuthorizerPlugins> plugins) {
 
     private static final Schema REASON =
             enumOf(
@@ -64,7 +65,8 @@ record SourceAndGrantProcedures(
                     .required(STRING, "message")
                     .required(STRING.list(), "roles")
                     .required(GRANT.list(), "grants")
-                    .optional(GRANT, "nearest");
+                    .optional(GRANT, "nearest")
+                    .optional(STRING.list(), "interceptors");
 
     List<ManagementProcedure> procedures() {
         Parameter usernames = required("usernames", NAMES);
@@ -207,7 +209,7 @@ record SourceAndGrantProcedures(
         Uri realm = call.realm();
         StoredRealmSecurity security =
                 directory.find(realm).orElseThrow(() -> notFound("realm", realm));
-        return new AuthorizeProcedure(security, plugins, call);
+        return new AuthorizeProcedure(security, plugins.get(), call);
     }
 
     static WampException invalid(String argument, Object value, String expected) {

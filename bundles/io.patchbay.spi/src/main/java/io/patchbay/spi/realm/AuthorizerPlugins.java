@@ -8,6 +8,8 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
+
 /**
  * An OSGi service of the core that asks the {@link io.patchbay.api.access.Authorizer} plug-ins as
  * for a message. Thread-safe and non-blocking.
@@ -16,6 +18,11 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface AuthorizerPlugins {
     /** Returns the first refusal, or {@code null} if all plug-ins allow the action. */
     @Nullable Veto findVeto(Session session, Action action, Uri uri, MatchPolicy match);
+
+    /** Returns the interceptors that an allowed call or publication passes, in their order. */
+    default List<String> interceptorsOf(Uri realm, Action action, Uri uri) {
+        return List.of();
+    }
 
     /**
      * A plug-in's refusal.

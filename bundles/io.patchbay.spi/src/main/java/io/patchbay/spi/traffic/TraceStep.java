@@ -23,6 +23,7 @@ public record TraceStep(
         RECEIVED,
         ALLOWED,
         DENIED,
+        INTERCEPTED,
         ROUTED,
         BRIDGED,
         ANSWERED,

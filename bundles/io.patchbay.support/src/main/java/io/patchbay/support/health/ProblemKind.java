@@ -45,6 +45,9 @@ public enum ProblemKind {
     /** The node refuses requests for lack of an authorizer. Subject: its bundle. */
     AUTHORIZER_MISSING(Severity.ERROR, "deploy a working version of the bundle"),
 
+    /** The node rejects messages for lack of an interceptor. Subject: its bundle. */
+    INTERCEPTOR_MISSING(Severity.ERROR, "deploy a working version of the bundle"),
+
     /** A bridge link cannot reach its broker. Subject: the link. */
     BRIDGE_LINK_DOWN(Severity.ERROR, "check the broker and the settings of the link"),
 

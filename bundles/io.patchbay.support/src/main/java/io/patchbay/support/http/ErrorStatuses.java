@@ -11,6 +11,7 @@ public final class ErrorStatuses {
                     Map.entry("bondy.error.not_found", 404),
                     Map.entry("bondy.error.bad_gateway", 503),
                     Map.entry("bondy.error.http_gateway.invalid_expression", 500),
+                    Map.entry("bondy.error.interceptor_failed", 500),
                     Map.entry("bondy.error.quota_exceeded", 429),
                     Map.entry("bondy.error.timeout", 504),
                     Map.entry("bondy.error.too_many_requests", 429),
