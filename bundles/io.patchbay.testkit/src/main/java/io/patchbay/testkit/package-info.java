@@ -7,6 +7,7 @@
  *       is also a source, with {@link RecordingRecordHandler}.
  *   <li>Authentication methods: {@link AuthMethodContract} or {@link TokenMethodContract}, with
  *       {@link TestPrincipal}.
+ *   <li>Interceptors: {@link InterceptorContract}.
  *   <li>Serializers: {@link SerializerContract}, with {@link SampleValues} and {@link
  *       DiagnosticNotation}.
  *   <li>Transports: {@link TransportContract}, with {@link RecordingAcceptor}, {@link

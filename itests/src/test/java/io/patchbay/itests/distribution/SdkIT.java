@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
+import io.patchbay.itests.client.PluginJar;
 import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.wamp.Dict;
@@ -17,15 +18,23 @@ import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -40,10 +49,21 @@ import java.util.stream.Stream;
  * Generates one plug-in of each kind outside the source tree, builds them with Maven against the
  * distribution's SDK, and deploys them with the configuration from their READMEs.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SdkIT {
     private static final Path HOME = Path.of(System.getProperty("patchbay.distribution"));
     private static final Map<String, String> NAMES =
-            Map.of("connector", "file-spool", "auth", "api-key", "serializer", "tlv");
+            Map.of(
+                    "connector",
+                    "file-spool",
+                    "auth",
+                    "api-key",
+                    "serializer",
+                    "tlv",
+                    "interceptor",
+                    "chat-rules",
+                    "service",
+                    "greeter");
 
     /** Only saves Maven startups: the projects do not refer to it. */
     private static final String AGGREGATOR =
@@ -54,8 +74,29 @@ class SdkIT {
               <packaging>pom</packaging>
               <modules>
                 <module>file-spool</module><module>api-key</module><module>tlv</module>
+                <module>chat-rules</module><module>greeter</module>
               </modules>
             </project>
+            """;
+
+    private static final String INTERCEPTOR = "com.example.interceptor.chatrules";
+    private static final String CHAT = "com.example.chat.lobby";
+
+    /** Passes the events of another topic through the connector to the intercepted one. */
+    private static final String CHAT_MAPPINGS =
+            """
+            "subscriptions": [
+              {"name": "raw", "bridge": "writer", "match": {"realm": "realm1", "topic": "com.example.raw"},
+               "action": {"topic": "chat", "value": "{{event.args |> head}}", "options": {"encoding": "json"}}},
+              {"name": "chat", "bridge": "reader", "from": {"topic": "chat", "encoding": "json"},
+               "action": {"type": "wamp_publish", "realm": "realm1", "topic": "com.example.chat.lobby"}},
+            """;
+
+    private static final String CHAT_API =
+            """
+            {"id": "chat", "realm_uri": "realm1", "versions": {"1": {"base_path": "/chat", "paths": {
+              "/say": {"post": {"action": {"type": "wamp_publish", "topic": "com.example.chat.lobby",
+                                           "args": ["{{request.body.text}}"]}}}}}}}
             """;
 
     @TempDir private static Path folder;
@@ -76,8 +117,15 @@ class SdkIT {
         String spool = Files.createDirectory(folder.resolve("spool")).toString();
         Files.writeString(
                 router.etc("bridges.json"),
-                readmeJson("connector").replace("/var/tmp/spool", spool));
-        String realms = Files.readString(router.etc("realms.json"));
+                readmeJson("connector")
+                        .replace("/var/tmp/spool", spool)
+                        .replace("\"subscriptions\": [", CHAT_MAPPINGS));
+        Files.writeString(router.etc("apis.json"), CHAT_API);
+        String realms =
+                Files.readString(router.etc("realms.json"))
+                        .replace(
+                                "\"grants\"",
+                                "\"history\": [{\"uri\": \"" + CHAT + "\"}], \"grants\"");
         Files.writeString(
                 router.etc("realms.json"), "[" + readmeJson("auth") + "," + realms.substring(1));
         router.start();
@@ -140,7 +188,13 @@ class SdkIT {
 
     @Test
     void projectsPassContractTestsWithoutWarnings() {
-        for (String test : List.of("FileSpoolConnector", "ApiKeyAuth", "TlvSerializer")) {
+        for (String test :
+                List.of(
+                        "FileSpoolConnector",
+                        "ApiKeyAuth",
+                        "TlvSerializer",
+                        "ChatRulesInterceptor",
+                        "GreeterService")) {
             assertThat(buildLog).containsPattern("Tests run: [1-9].* in .*\\." + test + "Test");
         }
         // Maven's own JVM may print warnings without the brackets.
@@ -231,6 +285,105 @@ class SdkIT {
             }
             client.send(Wamp.AUTHENTICATE, key, Map.of());
             return List.of(first, client.receive().getFirst());
+        }
+    }
+
+    /** Runs after the connector has been deployed. Each way sends a number and then a text. */
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void interceptorAppliesToClientsGatewayBridgeAndHistory() throws Exception {
+        deploy("interceptor");
+        router.awaitLog("Installed bundle " + INTERCEPTOR);
+        var events = new ArrayList<Object>();
+        try (Client subscriber = join();
+                Client publisher = join();
+                var http = HttpClient.newHttpClient()) {
+            long subscription = subscriber.subscribe(CHAT);
+            assertThat(publish(publisher, CHAT, 1)).contains("wamp.error.invalid_argument");
+            publish(publisher, CHAT, "wamp");
+            events.add(signedText(subscriber.expect(Wamp.EVENT)));
+
+            assertThat(post(http, "1")).isEqualTo(400);
+            post(http, "\"rest\"");
+            events.add(signedText(subscriber.expect(Wamp.EVENT)));
+
+            publish(publisher, "com.example.raw", 1);
+            publish(publisher, "com.example.raw", "bridge");
+            events.add(signedText(subscriber.expect(Wamp.EVENT)));
+
+            assertThat(events).containsExactly("wamp", "rest", "bridge");
+            publisher.request(
+                    Wamp.CALL, Map.of(), "wamp.subscription.get_events", List.of(subscription));
+            assertThat((List<?>) publisher.expect(Wamp.RESULT).get(3))
+                    .hasSize(3)
+                    .allSatisfy(event -> assertThat(event.toString()).contains("sender"));
+        }
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void interceptorFailsClosedAndSparesOtherUris() throws Exception {
+        Path deployed = router.deployed(INTERCEPTOR + "-1.0.0");
+        Path settings = router.etc("io.patchbay.deployer.cfg");
+        try (Client client = join()) {
+            Files.write(router.deployed(INTERCEPTOR + "-2"), PluginJar.withVersion(deployed, "2"));
+            eventually()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(
+                            () -> {
+                                assertThat(publish(client, CHAT, 1)).startsWith(Wamp.ERROR);
+                                assertThat(publish(client, "com.example.other", 1))
+                                        .startsWith(Wamp.PUBLISHED);
+                                return router.log().contains("Updated bundle " + INTERCEPTOR);
+                            });
+            assertThat(publish(client, CHAT, "text")).startsWith(Wamp.PUBLISHED);
+
+            Files.writeString(settings, "interceptors.required = acme.absent");
+            eventually()
+                    .until(() -> router.problems("interceptor_missing").containsKey("acme.absent"));
+            assertThat(publish(client, "com.example.other", 1)).contains("wamp.error.unavailable");
+            assertThat(router.get("/ready").body()).contains("interceptors.required");
+
+            Files.writeString(settings, "");
+            router.undeploy(INTERCEPTOR + "-1.0.0");
+            router.undeploy(INTERCEPTOR + "-2");
+            eventually().until(() -> publish(client, CHAT, 1).getFirst().equals(Wamp.PUBLISHED));
+        }
+    }
+
+    private static List<Object> publish(Client client, String topic, Object argument)
+            throws IOException {
+        client.request(Wamp.PUBLISH, Map.of("acknowledge", true), topic, List.of(argument));
+        return client.receive();
+    }
+
+    private static int post(HttpClient http, String json) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + router.port("http-public") + "/chat/say");
+        HttpRequest request =
+                HttpRequest.newBuilder(uri)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"text\": " + json + "}"))
+                        .build();
+        return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
+
+    private static Object signedText(List<Object> event) {
+        assertThat(event.get(5).toString()).contains("sender");
+        return ((List<?>) event.get(4)).getFirst();
+    }
+
+    @Test
+    void serviceAnswersCalls() throws Exception {
+        String procedure = "com.example.service.greeter.greet";
+        deploy("service");
+        try (Client caller = join()) {
+            eventually()
+                    .untilAsserted(
+                            () -> {
+                                caller.request(Wamp.CALL, Map.of(), procedure, List.of("Joe"));
+                                assertThat(caller.receive()).contains(List.of("Hello, Joe"));
+                            });
         }
     }
 

@@ -25,7 +25,8 @@ import javax.lang.model.SourceVersion;
  * placeholders in the templates are valid Java, so that the templates can be formatted.
  */
 public final class PluginGenerator {
-    private static final Option KIND = Option.parameter("KIND", "connector, auth or serializer.");
+    private static final String KINDS = "connector, auth, serializer, interceptor or service";
+    private static final Option KIND = Option.parameter("KIND", KINDS + ".");
     private static final Option PLUGIN_NAME =
             Option.parameter(
                     "NAME",
@@ -42,7 +43,11 @@ public final class PluginGenerator {
                     "anonymous|cookie|cryptosign|jwt|oauth2|password|scram|ticket|tls|trust"
                             + "|wamp-scram|wampcra",
                     "serializer",
-                    "cbor|json|msgpack|ubjson");
+                    "cbor|json|msgpack|ubjson",
+                    "interceptor",
+                    "",
+                    "service",
+                    "");
 
     private PluginGenerator() {}
 
@@ -67,7 +72,7 @@ public final class PluginGenerator {
 
     private static void validate(String kind, String name, Path parent) {
         String reserved = RESERVED_NAMES.getOrDefault(kind, "");
-        require(!reserved.isEmpty(), kind + ": expected connector, auth or serializer");
+        require(RESERVED_NAMES.containsKey(kind), kind + ": expected " + KINDS);
         require(
                 name.length() <= MAX_NAME_LENGTH && NAME.matcher(name).matches(),
                 ("%s: expected a lower-case letter followed by lower-case letters, digits and"

@@ -43,7 +43,7 @@ class PluginGeneratorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "transport, quic, 'expected connector, auth or serializer'",
+        "transport, quic, 'expected connector, auth, serializer, interceptor or service'",
         "connector, Nats, lower-case",
         "connector, 0mq, lower-case",
         "connector, ../nats, lower-case",
