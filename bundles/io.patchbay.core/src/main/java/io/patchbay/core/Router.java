@@ -119,6 +119,7 @@ public final class Router {
         context.interceptorRegistry().close();
         directory.close();
         connections.closeAll(STOP_GOODBYE_TIMEOUT);
+        peerNodes.close();
         realms.close();
         settings.close();
         localLoopWatch.close();

@@ -199,6 +199,7 @@ public final class Broker {
             session.memory().release(bytes);
             return;
         }
+        session.queue().catchUp();
         Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
         subscriber.isRelay = isRelay;
         if (!Objects.equals(subscriber.shardKey, key)) {
@@ -269,7 +270,7 @@ public final class Broker {
                             }
                             listener.subscribed(session, entry, isNew);
                         });
-        var subscriber = new Subscriber(session, Objects.requireNonNull(subscription));
+        var subscriber = new Subscriber(state, Objects.requireNonNull(subscription));
         subscription.join(subscriber);
         state.subscriptions().put(subscription.id(), subscriber);
         return subscriber;
@@ -284,6 +285,7 @@ public final class Broker {
                             WampError.NO_SUCH_SUBSCRIPTION,
                             "this session has no subscription " + message.subscription());
         } else {
+            session.queue().catchUp();
             state.subscriptions().remove(message.subscription());
             remove(subscriber);
             session.send(new Unsubscribed(message.request(), Dict.EMPTY));
@@ -301,6 +303,7 @@ public final class Broker {
      */
     public boolean revoke(BrokerSession state, long subscription, @Nullable String reason) {
         RouterSession session = state.session();
+        session.queue().catchUp();
         Subscriber subscriber = state.subscriptions().remove(subscription);
         if (subscriber == null) {
             return false;
@@ -383,6 +386,10 @@ public final class Broker {
             restoreRetained(validator, message, options, details, publication);
             return;
         }
+        if (options.retain() && message.options().has(RelayOptions.RETAINED_AGE)) {
+            copyRetained(validator, message, options, details, publication);
+            return;
+        }
         CompletableFuture<Void> historyWrite =
                 history.isEmpty() ? EventHistory.COMPLETED : history.append(publication, session);
         if (historyWrite == null) {
@@ -426,6 +433,49 @@ public final class Broker {
         if (replacesRestoredEvent) {
             time = Math.max(time, newest + 1);
         }
+        retainOnAllNodes(validator, message, options, details, publication, time);
+    }
+
+    /** Retains another router's event with its age, so that it replaces only older events. */
+    private void copyRetained(
+            RequestValidator validator,
+            Publish message,
+            PublishOptions options,
+            Dict details,
+            Publication publication) {
+        RouterSession session = validator.session();
+        if (!RelayedEvent.isAuthorized(session, message.topic())) {
+            validator.reject(
+                    WampError.NOT_AUTHORIZED,
+                    Action.RELAY.permission() + " on '" + message.topic() + "' is not granted");
+            return;
+        }
+        long age = message.options().integer(RelayOptions.RETAINED_AGE, 0);
+        long now = session.context().clock().nextAfter(0);
+        long time = now - Math.clamp(age, 0, now - 1);
+        if (mayBeEcho(message.topic(), details)) {
+            time = 1; // older than the original
+        }
+        retainOnAllNodes(validator, message, options, details, publication, time);
+    }
+
+    /**
+     * Returns whether a copy may stem from this router's own event. It would then appear to be
+     * newer than that, and a restarted relay does not recognize its former ID in the path.
+     */
+    private boolean mayBeEcho(Uri topic, Dict details) {
+        return details.get(RelayOptions.PATH) instanceof List<?> path
+                && path.size() > 1
+                && retained.all(topic).stream().anyMatch(RetainedEvent::isOriginal);
+    }
+
+    private void retainOnAllNodes(
+            RequestValidator validator,
+            Publish message,
+            PublishOptions options,
+            Dict details,
+            Publication publication,
+            long time) {
         retain(validator.session().counters(), message, options, time, publication);
         publication.setRemoteRealms(peers.remoteRealms());
         Dict forwarded = options.forwarded(message.options(), details, time);
@@ -483,7 +533,8 @@ public final class Broker {
     private static void acknowledge(
             RequestValidator validator, Published published, CompletableFuture<Void> stored) {
         RouterSession session = validator.session();
-        if (stored.isDone() && !stored.isCompletedExceptionally()) {
+        // A write that is already done must not overtake the queued responses to earlier ones.
+        if (stored == EventHistory.COMPLETED) {
             session.send(published);
             validator.trace().step(TraceStep.Kind.ANSWERED, "published");
             return;
@@ -676,7 +727,7 @@ public final class Broker {
                 new Publication(Ids.random(), session, SubscriberFilter.ALL, Dict.EMPTY, message);
         publication.isQueued = true;
         if (!history.isEmpty()) {
-            history.append(publication, session); // a meta event cannot be refused
+            history.appendOrReportLoss(publication, session);
         }
         publication.fanOut(subscriptions);
         publication.setRemoteRealms(interested);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -43,6 +44,7 @@ final class PeerChannel implements ResumableChannelHandler {
 
     // Used only on the control channel, which has index 0.
     final RouteAdvertiser advertiser = new RouteAdvertiser(this);
+    final RouteRecovery recovery = new RouteRecovery(this);
     final RouteAntiEntropy antiEntropy = new RouteAntiEntropy(this);
     final RetainedEventExchange retainedEvents = new RetainedEventExchange(this);
     final EventGaps gaps = new EventGaps(this);
@@ -150,9 +152,13 @@ final class PeerChannel implements ResumableChannelHandler {
         Objects.requireNonNull(announcedCallers.get(caller.id())).forwardedCalls++;
     }
 
+    boolean isAnnounced(RouterSession caller) {
+        return announcedCallers.get(caller.id()) != null;
+    }
+
     /** Sends a caller's session details, unless the peer has them. */
     void announceCaller(Realm realm, RouterSession caller) {
-        if (announcedCallers.get(caller.id()) != null) {
+        if (isAnnounced(caller)) {
             return;
         }
         var announced = new AnnouncedCaller(realm, caller);
@@ -197,6 +203,7 @@ final class PeerChannel implements ResumableChannelHandler {
     }
 
     void onSyncComplete(long completedRequests) {
+        recovery.discardSavedRoutes(); // in case the peer has skipped ROUTES_SAVED
         advertiser.onSyncComplete(completedRequests);
         if (advertiser.isSynced()) {
             peerNode.onRoutesCurrent(loopState);
@@ -277,13 +284,22 @@ final class PeerChannel implements ResumableChannelHandler {
         advertiser.acknowledgements.onUnresponsive();
         retainedEvents.onUnresponsive();
         if (index == 0) {
+            recovery.onChannelClosed();
             gaps.onChannelClosed();
         }
         reader.close();
-        announcedCallers.drain(AnnouncedCaller::removeListener);
+        removeCloseListeners();
         flow.resumeAll();
         queueMemory.discard();
         pendingQueries.failAll();
         protocol.onChannelClosed(peerNode, loopState.loop());
+    }
+
+    private void removeCloseListeners() {
+        var callers = new ArrayList<AnnouncedCaller>(announcedCallers.size());
+        announcedCallers.drain(callers::add);
+        loopState
+                .incrementalTasks()
+                .addForEach(callers.iterator(), AnnouncedCaller::removeListener);
     }
 }

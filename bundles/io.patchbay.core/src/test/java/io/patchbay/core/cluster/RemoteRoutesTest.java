@@ -1,5 +1,7 @@
 package io.patchbay.core.cluster;
 
+import static io.patchbay.support.concurrent.IncrementalTaskQueue.BATCH_SIZE;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
@@ -23,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -47,7 +50,7 @@ class RemoteRoutesTest {
     }
 
     private MemoryAccount fillRouteBudget() {
-        MemoryAccount account = memory.remoteRoutes().openUnsheddable("the test");
+        MemoryAccount account = memory.routeReserve().openUnsheddable("the test");
         account.reserve(memory.remoteRoutes().limit());
         return account;
     }
@@ -168,16 +171,76 @@ class RemoteRoutesTest {
         assertThat(memory.remoteRoutes().used()).isZero();
     }
 
-    @Test
-    void keepsRoomForSummariesBesideTheCachesOfManyRealms() {
-        memory.setLimit(16 << 20);
-        List<String> realms = IntStream.range(0, 20).mapToObj(i -> "tenant" + i).toList();
+    private void addRealms(List<String> realms) {
         String template = RouterKit.OPEN_REALM.strip().replaceAll("^\\[|]$", "");
         List<String> definitions =
                 Stream.concat(Stream.of(RouterKit.REALM), realms.stream())
                         .map(realm -> template.replace(RouterKit.REALM, realm))
                         .toList();
         IntStream.range(0, 3).forEach(i -> nodes.get(i).realms(definitions.toString()));
+    }
+
+    @Test
+    void acceptsRegistrationsOfSmallRealmWhileAnotherFillsTheBudget() {
+        addRealms(List.of("small"));
+        TestClient remote = nodes.get(2).connect();
+        remote.join("small");
+        TestClient local = node.connect();
+        local.join("small");
+        memory.setLimit(1 << 20);
+        for (int i = 0; i < 5_000; i++) {
+            far.register(URI + i + ".", Dict.of("match", "prefix"));
+        }
+        nodes.settle();
+        long rejected = node.counters().routesRejected.sum();
+        long used = memory.remoteRoutes().used();
+        assertThat(rejected).isPositive();
+
+        remote.register(URI);
+        nodes.settle();
+
+        assertThat(node.counters().routesRejected.sum()).isEqualTo(rejected);
+        local.register("com.example.local");
+        remote.disconnect();
+        nodes.settle();
+        assertThat(memory.remoteRoutes().used()).isEqualTo(used);
+        assertThat(memory.routeReserve().used()).isZero();
+    }
+
+    @Test
+    void failsCallsToUnreachableNodeInBatches() {
+        far.register(URI);
+        nodes.settle();
+        for (int i = 0; i < 5 * BATCH_SIZE; i++) {
+            near.call(URI);
+        }
+        nodes.settle();
+
+        node.channels().forEach(channel -> channel.setSuspended(true));
+        long failed = 0;
+        for (int i = 0; failed == 0 && i < 1_000; i++) {
+            node.loop(i % 3).step();
+            failed =
+                    Stream.generate(near.connection()::pollSent)
+                            .takeWhile(Objects::nonNull)
+                            .count();
+        }
+        assertThat(failed).isBetween(1L, (long) BATCH_SIZE);
+
+        // The remaining batches must not cancel the calls of a caller that the peer has forgotten.
+        near.connection().disconnect();
+        nodes.settle();
+        node.channels().forEach(channel -> channel.setSuspended(false));
+        nodes.settle();
+        assertThat(nodes.get(2).counters().internalErrors.sum()).isZero();
+        assertThat(node.realm().dealer().registrations().find(Uri.of(URI))).isNotNull();
+    }
+
+    @Test
+    void keepsRoomForSummariesBesideTheCachesOfManyRealms() {
+        memory.setLimit(16 << 20);
+        List<String> realms = IntStream.range(0, 20).mapToObj(i -> "tenant" + i).toList();
+        addRealms(realms);
         for (String realm : realms) {
             TestClient callee = nodes.get(2).connect();
             callee.join(realm);
@@ -265,6 +328,151 @@ class RemoteRoutesTest {
         assertThat(call("wamp.subscription.match", "org.example")).isNull();
         assertThat(call("wamp.registration.match", URI)).isEqualTo(registration);
         others.close();
+    }
+
+    private void assertUnavailable() {
+        Message.Error error = near.next(Message.Error.class);
+        assertThat(error.error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(error.payload().args().toString()).contains("no memory for all");
+    }
+
+    private void sendRegister(String procedure, Dict options) {
+        nodes.settle();
+        near.send(new Message.Register(near.nextRequest(), options, Uri.of(procedure)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exact", "prefix", "wildcard"})
+    void refusesRegistrationThatMayConflictUntilThereIsMemory(String match) {
+        Dict options = Dict.of("match", match);
+        MemoryAccount others = fillRouteBudget();
+        far.register(URI, options);
+
+        sendRegister(URI, options);
+        assertUnavailable();
+
+        others.close();
+        node.advance(Duration.ofMinutes(1));
+        sendRegister(URI, options);
+        assertThat(near.next(Message.Error.class).error())
+                .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
+        near.register(URI + 2, options);
+    }
+
+    @Test
+    void completesRoutesWithoutRoomForCopy() {
+        memory.setLimit(1 << 20);
+        for (int i = 0; i < 2_500; i++) {
+            far.register(URI + i);
+        }
+        nodes.settle();
+        MemoryAccount others = fillRouteBudget();
+        far.register(URI);
+        nodes.settle();
+        others.close();
+
+        node.advance(Duration.ofMinutes(1));
+
+        near.register("com.example.local");
+    }
+
+    @Test
+    void completesRegistrationsAfterTheirWithdrawalWhileSubscriptionsDoNotFit() {
+        memory.setLimit(1 << 20);
+        TestClient passing = nodes.client(2);
+        for (int i = 0; i < 10_000; i++) {
+            far.subscribe(URI + i);
+        }
+        for (int i = 0; i < 3_000; i++) {
+            passing.register(URI + i);
+        }
+        sendRegister("com.example.local", Dict.EMPTY);
+        assertUnavailable();
+
+        passing.disconnect();
+        node.advance(Duration.ofMinutes(2));
+
+        near.register("com.example.local");
+    }
+
+    @Test
+    void prefersUnknownExactMatchToKnownPattern() {
+        TestClient general = nodes.client(1);
+        general.register("com.", Dict.of("match", "prefix"));
+        nodes.settle();
+        MemoryAccount others = fillRouteBudget();
+        general.register("org.example.other");
+        long exact = far.register(URI);
+        far.register("org.example.another");
+        nodes.settle();
+
+        near.call(URI);
+        assertThat(far.next(Message.Invocation.class).registration()).isEqualTo(exact);
+        near.call("com.example.other");
+        general.next(Message.Invocation.class);
+        near.call("wamp.registration.match", Payload.of(URI));
+        assertUnavailable();
+        others.close();
+    }
+
+    @Test
+    void failsCallIfUnknownPatternMayBeBetter() {
+        near.register("com.", Dict.of("match", "prefix"));
+        near.register("com.example.local");
+        MemoryAccount others = fillRouteBudget();
+        far.register("com.example.", Dict.of("match", "prefix"));
+        nodes.settle();
+
+        near.call(URI);
+        assertUnavailable();
+        near.call("com.example.local");
+        near.next(Message.Invocation.class);
+        others.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "last"})
+    void keepsOrderOfUnknownCallees(String policy) {
+        MemoryAccount others = fillRouteBudget();
+        TestClient later = nodes.client(1);
+        far.register(URI, Dict.of("invoke", policy));
+        later.register(URI, Dict.of("invoke", policy));
+        nodes.settle();
+
+        near.call(URI);
+
+        (policy.equals("first") ? far : later).next(Message.Invocation.class);
+        others.close();
+    }
+
+    @Test
+    void recordsOtherCalleesOfLocalRegistrationDespiteFullBudget() {
+        near.register(URI, Dict.of("invoke", "last"));
+        MemoryAccount others = fillRouteBudget();
+        far.register(URI, Dict.of("invoke", "last"));
+        for (boolean isSuspended : List.of(true, false)) {
+            node.channels().forEach(channel -> channel.setSuspended(isSuspended));
+            nodes.settle();
+        }
+
+        near.call(URI);
+
+        far.next(Message.Invocation.class);
+        others.close();
+    }
+
+    @Test
+    void keepsRoomForPatterns() {
+        memory.setLimit(1 << 20);
+        for (int i = 0; i < 5_000; i++) {
+            far.register(URI + i);
+        }
+        far.register("org.", Dict.of("match", "prefix"));
+        nodes.settle();
+
+        assertThat(node.realm().advertisingRealms())
+                .extracting(peer -> peer.routes().registrations())
+                .noneMatch(summary -> summary.isComplete() || summary.lacksPatterns());
     }
 
     @Test
