@@ -2,7 +2,6 @@ package io.patchbay.core.dealer;
 
 import static io.patchbay.core.dealer.CallerSide.CALLEE_LEFT;
 
-import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
@@ -135,7 +134,8 @@ public final class Dealer {
             validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
             return;
         }
-        if (builtIns.get().tryHandle(caller, message)) {
+        Call accepted = validator.interceptOrReject(message);
+        if (accepted == null || builtIns.get().tryHandle(caller, accepted)) {
             return;
         }
         Registration registration = registrations.find(procedure);
@@ -154,7 +154,7 @@ public final class Dealer {
             return;
         }
 
-        invoke(state, message, options, callee);
+        invoke(state, accepted, options, callee);
     }
 
     private static void invoke(
@@ -300,7 +300,10 @@ public final class Dealer {
         }
         try {
             call.expectsMore = CallOptions.isProgress(message.options());
-            CallerSide.continueCall(call, call.expectsMore, message.payload());
+            Payload payload = CallInterception.continuation(call, message.payload());
+            if (payload != null) {
+                CallerSide.continueCall(call, call.expectsMore, payload);
+            }
         } catch (InvalidOptionException e) {
             CallerSide.abort(call, WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         }
@@ -324,21 +327,14 @@ public final class Dealer {
             builtIns.get().cancel(caller, message.request());
             return;
         }
-        var trace = RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure);
-        trace.step(TraceStep.Kind.RECEIVED, "");
-        Decision decision =
-                caller.authorization()
-                        .authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT, trace);
-        if (decision != Decision.ALLOW) {
-            caller.counters().rejected(WampError.NOT_AUTHORIZED); // CANCEL has no error response
-            return;
-        }
+        RequestTrace.of(caller, Message.CANCEL, call.request, call.procedure)
+                .step(TraceStep.Kind.RECEIVED, "");
         CallerSide.cancel(call, mode, WampError.CANCELED);
     }
 
     /**
-     * Cancels a call as the end of the caller's session would, so that neither a permission nor the
-     * call canceling feature is required.
+     * Cancels a call as the end of the caller's session would, so that the call canceling feature
+     * is not required.
      */
     public void abandon(DealerSession state, long request) {
         PendingCall call = state.calls().get(request);
