@@ -99,6 +99,7 @@ nav:
           - Metrics: reference/metrics.md
           - Limits: reference/limits.md
           - Expressions: reference/expressions.md
+          - What has been tested: reference/tested.md
       - WAMP:
           - WAMP compliance: reference/wamp-compliance.md
           - Meta API: reference/meta-api.md

@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Measures heap use and file size. See {@code distribution/docs/guides/store.md} for larger runs.
- */
+/** Measures heap use and file size. Pass {@code -Dscale.records=1000000} for a larger run. */
 class ScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(ScaleTest.class);
     private static final int RECORDS = Integer.getInteger("scale.records", 20_000);
