@@ -22,6 +22,7 @@
     <module>io.patchbay.json</module>
     <module>io.patchbay.support</module>
     <module>io.patchbay.expression</module>
+    <module>io.patchbay.jsonschema</module>
     <module>io.patchbay.testkit</module>
     <module>io.patchbay.testsupport</module>
     <module>io.patchbay.security</module>

@@ -21,7 +21,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId></dependency>
-    <dependency><groupId>dev.harrel</groupId><artifactId>json-schema</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.jsonschema</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <!-- embedded, with the dependencies that bnd.bnd lists -->
     <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><scope>provided</scope></dependency>

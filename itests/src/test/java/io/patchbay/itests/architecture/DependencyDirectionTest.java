@@ -63,6 +63,7 @@ class DependencyDirectionTest {
                     "io.patchbay.json",
                     "io.patchbay.support",
                     "io.patchbay.expression",
+                    "io.patchbay.jsonschema",
                     "io.patchbay.net",
                     "io.patchbay.http");
 
@@ -75,6 +76,7 @@ class DependencyDirectionTest {
                     "io.patchbay.json",
                     "io.patchbay.support",
                     "io.patchbay.expression",
+                    "io.patchbay.jsonschema",
                     "io.patchbay.core",
                     "io.patchbay.security",
                     "io.patchbay.net",

@@ -3,7 +3,7 @@ package io.patchbay.itests.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.management.ManagementOperation;
-import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.jsonschema.CompiledSchema;
 import io.patchbay.reference.DeclaredOperations;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -92,7 +92,7 @@ public final class OperationCoverage
         } else if (!args.isEmpty() || !operation.isResultOptional()) {
             assertThat(args).as("the result of %s", operation.uri()).hasSize(1);
             var schema = (Map<?, ?>) DeclaredOperations.toJson(operation.result(), true);
-            assertThat(BodySchema.of(schema).validate(args.getFirst(), new DecodeBudget()))
+            assertThat(CompiledSchema.of(schema).validate(args.getFirst(), new DecodeBudget()))
                     .as("differences from the declared result of %s in %s", operation.uri(), args)
                     .isEmpty();
         }

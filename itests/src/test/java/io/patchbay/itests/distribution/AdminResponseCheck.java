@@ -2,9 +2,9 @@ package io.patchbay.itests.distribution;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.jsonschema.CompiledSchema;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import java.net.http.HttpResponse;
@@ -68,7 +68,7 @@ final class AdminResponseCheck implements Consumer<HttpResponse<String>> {
                         get(documented, "content", "application/json", "schema"));
         schema.put("$defs", get(document, "components", "schemas"));
         try {
-            return BodySchema.of(schema)
+            return CompiledSchema.of(schema)
                     .validate(Json.read(response.body().getBytes(UTF_8)), new DecodeBudget());
         } catch (InvalidJsonException e) {
             return List.of(e.getMessage());

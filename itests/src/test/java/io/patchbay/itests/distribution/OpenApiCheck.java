@@ -1,8 +1,8 @@
 package io.patchbay.itests.distribution;
 
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.jsonschema.CompiledSchema;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import java.io.IOException;
@@ -282,7 +282,8 @@ final class OpenApiCheck {
     private String checkSchema(Map<?, ?> schema, byte[] body) {
         try {
             List<?> found =
-                    new BodySchema(resolved(schema)).validate(Json.read(body), new DecodeBudget());
+                    new CompiledSchema(resolved(schema))
+                            .validate(Json.read(body), new DecodeBudget());
             return found.isEmpty() ? "" : "violates its schema: " + found;
         } catch (InvalidJsonException e) {
             return "is not valid JSON";

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.support.http.ProblemException;
 
 import java.util.ArrayList;
@@ -43,9 +43,9 @@ final class GatewayException extends ProblemException {
     }
 
     /** Creates a 400 error that lists the schema violations of a request body. */
-    static GatewayException schemaViolation(List<BodySchema.Violation> violations) {
+    static GatewayException schemaViolation(List<JsonSchema.Violation> violations) {
         var exception = invalidData(400, "request body does not match the schema");
-        for (BodySchema.Violation violation : violations) {
+        for (JsonSchema.Violation violation : violations) {
             exception.errors.add(
                     Map.of("pointer", violation.pointer(), "detail", violation.detail()));
         }

@@ -1,8 +1,8 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.gateway.rest.spec.Parameter;
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.PercentEncoding;
@@ -65,7 +65,7 @@ final class ParameterDecoder {
                 parameter.isJson() ? parseJson(parameter, raw) : parameter.types().convert(raw);
         var budget =
                 new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory);
-        List<BodySchema.Violation> violations = parameter.schema().validate(value, budget);
+        List<JsonSchema.Violation> violations = parameter.schema().validate(value, budget);
         if (!violations.isEmpty()) {
             throw invalid(parameter, "is invalid: " + violations.getFirst().detail());
         }

@@ -3,8 +3,9 @@ package io.patchbay.gateway.rest;
 import static io.patchbay.gateway.rest.GatewayException.invalidData;
 
 import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.gateway.rest.spec.ApiOperation;
-import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.jsonschema.CompiledSchema;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
@@ -88,9 +89,9 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
         boolean isBodyOmitted =
                 http.body().length == 0
                         && (!operation.expectsBody() || Boolean.FALSE.equals(isRequired));
-        Optional<BodySchema> schema = operation.trafficPolicy().schema();
+        Optional<CompiledSchema> schema = operation.trafficPolicy().schema();
         if (schema.isPresent() && !isBodyOmitted) {
-            List<BodySchema.Violation> violations = schema.get().validate(body, newDecodeBudget());
+            List<JsonSchema.Violation> violations = schema.get().validate(body, newDecodeBudget());
             if (!violations.isEmpty()) {
                 throw GatewayException.schemaViolation(violations);
             }

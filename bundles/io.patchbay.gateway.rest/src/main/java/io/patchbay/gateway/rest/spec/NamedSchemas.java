@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.jsonschema.CompiledSchema;
 
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +16,7 @@ public final class NamedSchemas {
     public static final String PREFIX = "#/$defs/";
 
     private final Map<String, Object> definitions;
-    private final BodySchema compiled;
+    private final CompiledSchema compiled;
 
     NamedSchemas(ConfigReader node) {
         definitions = node.asMap();
@@ -26,7 +26,7 @@ public final class NamedSchemas {
             }
         }
         try {
-            compiled = BodySchema.of(Map.of("$defs", definitions));
+            compiled = CompiledSchema.of(Map.of("$defs", definitions));
         } catch (IllegalArgumentException e) {
             throw node.invalid("each to be " + e.getMessage());
         }
@@ -51,10 +51,10 @@ public final class NamedSchemas {
      *
      * @throws IllegalArgumentException if it is invalid
      */
-    BodySchema compile(Object schema) {
+    CompiledSchema compile(Object schema) {
         return referencedName(schema)
                 .map(compiled::definition)
-                .orElseGet(() -> BodySchema.of(schema));
+                .orElseGet(() -> CompiledSchema.of(schema));
     }
 
     /** Returns the type conversions for the schema of a form or parameter. */

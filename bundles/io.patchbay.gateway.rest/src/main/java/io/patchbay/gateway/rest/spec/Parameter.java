@@ -1,8 +1,8 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.JsonPointer;
+import io.patchbay.jsonschema.CompiledSchema;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ public record Parameter(
         boolean explode,
         boolean isJson,
         SchemaTypes types,
-        BodySchema schema) {
+        CompiledSchema schema) {
     /** The styles of each location; the first is the default. */
     private static final Map<String, List<String>> STYLES =
             Map.of(

@@ -1,12 +1,12 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CacheScope;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimitBuckets;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
+import io.patchbay.jsonschema.CompiledSchema;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -23,7 +23,7 @@ public record TrafficPolicy(
         Optional<Semaphore> concurrency,
         Optional<CircuitBreakerRegistry.Policy> breaker,
         Optional<ResponseCache> cache,
-        Optional<BodySchema> schema) {
+        Optional<CompiledSchema> schema) {
 
     /**
      * @param cacheScope what the responses of the operation depend on
@@ -66,7 +66,7 @@ public record TrafficPolicy(
                 Duration.ofMillis(node.getLong("pause_ms", 10_000, 1, Long.MAX_VALUE)));
     }
 
-    private static BodySchema parseSchema(SpecScope scope, NamedSchemas schemas) {
+    private static CompiledSchema parseSchema(SpecScope scope, NamedSchemas schemas) {
         Object document = scope.constantValue("request_schema");
         try {
             return schemas.compile(document == null ? true : document);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
@@ -11,8 +12,8 @@ import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.Parameter;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
-import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.Json;
+import io.patchbay.jsonschema.CompiledSchema;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -217,7 +218,7 @@ class OpenApiTest {
                                         "{\"type\": \"object\"}",
                                         "{\"$ref\": \"#/components/schemas/Tool\"}"));
 
-        BodySchema schema = put(api).trafficPolicy().schema().orElseThrow();
+        CompiledSchema schema = put(api).trafficPolicy().schema().orElseThrow();
         assertThat(
                         schema.validate(
                                 Map.of("size", 1L, "parts", List.of(Map.of())), new DecodeBudget()))
@@ -226,7 +227,7 @@ class OpenApiTest {
                         schema.validate(
                                 Map.of("parts", List.of(Map.of("size", "large"))),
                                 new DecodeBudget()))
-                .extracting(BodySchema.Violation::pointer)
+                .extracting(JsonSchema.Violation::pointer)
                 .contains("/parts/0/size");
 
         Map<String, Object> exported =
@@ -364,7 +365,7 @@ class OpenApiTest {
                       note: {nullable: true, enum: ['{{text}}', no]}
         """);
 
-        BodySchema schema =
+        CompiledSchema schema =
                 put(compiler.compile(importer.specification(), UnknownKeyPolicy.REJECT))
                         .trafficPolicy()
                         .schema()

@@ -1,8 +1,9 @@
-package io.patchbay.gateway.rest.traffic;
+package io.patchbay.jsonschema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -23,12 +24,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
-class BodySchemaTest {
+class CompiledSchemaTest {
     private static final String RECURSIVE_ALTERNATIVES =
             "'anyOf': [{'items': {'$ref': '#'}}, {'items': {'$ref': '#'}, 'minItems': 1}]";
 
-    private final BodySchema schema =
-            new BodySchema(
+    private final CompiledSchema schema =
+            new CompiledSchema(
                     Map.of(
                             "type", "object",
                             "required", List.of("name"),
@@ -57,15 +58,34 @@ class BodySchemaTest {
         assertThat(
                         schema.validate(
                                 Map.of("size", 10L, "tags", List.of(1L, 1.0)), new DecodeBudget()))
-                .extracting(BodySchema.Violation::pointer)
+                .extracting(JsonSchema.Violation::pointer)
                 .contains("", "/size", "/tags");
         assertThat(schema.validate(List.of(), new DecodeBudget())).isNotEmpty();
     }
 
     @Test
+    void namesMissingMembers() {
+        assertThat(schema.validate(Map.of(), new DecodeBudget()))
+                .containsExactly(
+                        new JsonSchema.Violation(
+                                "",
+                                "required",
+                                "Object does not have some of the required properties [name]",
+                                List.of("name")));
+    }
+
+    @Test
+    void limitsBinaryDataLikeItsJsonString() {
+        var text = new CompiledSchema(Map.of("type", "string", "maxLength", 41L));
+
+        assertThat(text.validate(new byte[30], new DecodeBudget())).isEmpty();
+        assertThat(text.validate(new byte[31], new DecodeBudget())).isNotEmpty();
+    }
+
+    @Test
     void resolvesInternalReferences() {
         var tree =
-                new BodySchema(
+                new CompiledSchema(
                         Map.of(
                                 "$ref",
                                 "#/$defs/Tree",
@@ -93,14 +113,14 @@ class BodySchemaTest {
         "pattern, '((a{1,999})b){999}', nested repetitions"
     })
     void rejectsInvalidReferenceOrPattern(String name, String value, String expectedMessage) {
-        assertThatThrownBy(() -> new BodySchema(Map.of(name, value)))
+        assertThatThrownBy(() -> new CompiledSchema(Map.of(name, value)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(expectedMessage);
     }
 
     @Test
     void rejectsInvalidSchema() {
-        assertThatThrownBy(() -> new BodySchema(Map.of("type", "objekt")))
+        assertThatThrownBy(() -> new CompiledSchema(Map.of("type", "objekt")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("a JSON Schema");
     }
@@ -110,9 +130,9 @@ class BodySchemaTest {
     }
 
     private static List<String> details(String schema, Object body) throws InvalidJsonException {
-        return new BodySchema(json(schema))
+        return new CompiledSchema(json(schema))
                 .validate(body, new DecodeBudget(256 << 20, bytes -> true)).stream()
-                        .map(BodySchema.Violation::detail)
+                        .map(JsonSchema.Violation::detail)
                         .toList();
     }
 
@@ -150,7 +170,7 @@ class BodySchemaTest {
     void rejectsUnsupportedPatternOfPropertyNamedLikeKeyword() {
         assertThatThrownBy(
                         () ->
-                                new BodySchema(
+                                new CompiledSchema(
                                         json("{'properties': {'default': {'pattern': '(?!a)'}}}")))
                 .hasMessageContaining("RE2");
     }
@@ -159,7 +179,7 @@ class BodySchemaTest {
     @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY})
     void rejectsNumberThatIsNotFinite(double number) {
         assertThat(schema.validate(Map.of("size", number), new DecodeBudget()))
-                .containsExactly(new BodySchema.Violation("/size", "Number is not finite"));
+                .containsExactly(new JsonSchema.Violation("/size", "Number is not finite"));
     }
 
     @Test
@@ -204,8 +224,8 @@ class BodySchemaTest {
 
     @Test
     void chargesViolationsToMemoryBudget() throws Exception {
-        var strict = new BodySchema(json("{'items': {'allOf': [{'const': 1}, {'const': 2}]}}"));
-        var lenient = new BodySchema(json("{'items': {'type': 'integer', 'title': 'Count'}}"));
+        var strict = new CompiledSchema(json("{'items': {'allOf': [{'const': 1}, {'const': 2}]}}"));
+        var lenient = new CompiledSchema(json("{'items': {'type': 'integer', 'title': 'Count'}}"));
         List<Long> body = Collections.nCopies(1000, 0L);
 
         assertThat(lenient.validate(body, new DecodeBudget(250_000, bytes -> true))).isEmpty();

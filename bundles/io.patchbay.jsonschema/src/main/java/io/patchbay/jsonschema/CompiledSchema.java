@@ -1,4 +1,4 @@
-package io.patchbay.gateway.rest.traffic;
+package io.patchbay.jsonschema;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -10,6 +10,7 @@ import dev.harrel.jsonschema.SchemaNotFoundException;
 import dev.harrel.jsonschema.Validator;
 import dev.harrel.jsonschema.ValidatorFactory;
 
+import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.json.JsonPointer;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -23,14 +24,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Validates request bodies against a JSON Schema (draft 2020-12). Thread-safe. */
-public final class BodySchema {
+/** A JSON Schema, by default of draft 2020-12. Thread-safe. */
+public final class CompiledSchema implements JsonSchema {
     private static final int MAX_REPORTED_VIOLATIONS = 20;
 
     private static final int MAX_QUOTED_LENGTH = 200;
+    private static final String REQUIRED = "required";
+    private static final String NAME_SEPARATOR = "\0";
     private static final MessageProvider MESSAGES = MessageProvider.fromLocale(Locale.ROOT);
 
     /** Keywords whose members are subschemas, regardless of their names. */
@@ -46,7 +50,7 @@ public final class BodySchema {
             Set.of("const", "enum", "default", "example", "examples");
 
     /** Large APIs repeat the same few schemas, and are compiled again when a plug-in changes. */
-    private static final Cache<Object, BodySchema> COMPILED =
+    private static final Cache<Object, CompiledSchema> COMPILED =
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     private static final URI META_SCHEMA =
@@ -60,15 +64,12 @@ public final class BodySchema {
     private final boolean isContextFree;
 
     /** The document that contains this schema, which stays cached while it is referenced. */
-    private final BodySchema root;
-
-    /** A validation error with its JSON Pointer in the body. */
-    public record Violation(String pointer, String detail) {}
+    private final CompiledSchema root;
 
     /**
      * @throws IllegalArgumentException if the document is not a valid schema
      */
-    public BodySchema(Object document) {
+    public CompiledSchema(Object document) {
         boolean declaresDialect =
                 document instanceof Map<?, ?> fields && fields.containsKey("$schema");
         validator = newValidator(declaresDialect);
@@ -86,7 +87,7 @@ public final class BodySchema {
         }
     }
 
-    private BodySchema(BodySchema root, URI schema) {
+    private CompiledSchema(CompiledSchema root, URI schema) {
         this.root = root;
         this.validator = root.validator;
         this.schema = schema;
@@ -97,18 +98,29 @@ public final class BodySchema {
         return new ValidatorFactory()
                 .withJsonNodeFactory(new NodeFactory())
                 .withEvaluatorFactory(new SchemaKeywords())
-                .withMessageProvider(BodySchema::message)
+                .withMessageProvider(CompiledSchema::message)
                 .withDisabledSchemaValidation(!checksSchemas)
                 .createValidator();
     }
 
-    /** Formats only the violations that are reported, and shortens the values that they quote. */
+    /**
+     * Formats only the violations that are reported, and shortens the values that they quote. An
+     * error has no other data than its message, so that of {@code required} carries only the names.
+     */
     private static String message(String key, Object... arguments) {
+        if (key.equals(REQUIRED) && arguments[0] instanceof Collection<?> names) {
+            return String.join(
+                    NAME_SEPARATOR, names.stream().map(String::valueOf).sorted().toList());
+        }
+        if (key.equals("falseSchema")) {
+            return "Value is not allowed";
+        }
         SchemaEvaluation evaluation = SchemaEvaluation.current();
         if (evaluation != null && evaluation.nextMessageIndex() >= MAX_REPORTED_VIOLATIONS) {
             return "";
         }
-        return MESSAGES.getMessage(key, Stream.of(arguments).map(BodySchema::shorten).toArray());
+        return MESSAGES.getMessage(
+                key, Stream.of(arguments).map(CompiledSchema::shorten).toArray());
     }
 
     private static Object shorten(Object argument) {
@@ -118,8 +130,8 @@ public final class BodySchema {
     }
 
     /** Returns the schema with this name in the document's {@code $defs}, where it must exist. */
-    public BodySchema definition(String name) {
-        return new BodySchema(root, root.schema.resolve("#/$defs/" + name));
+    public CompiledSchema definition(String name) {
+        return new CompiledSchema(root, root.schema.resolve("#/$defs/" + name));
     }
 
     /** Validates a schema against the meta-schema, one definition at a time to bound the memory. */
@@ -141,20 +153,19 @@ public final class BodySchema {
             result = META_VALIDATOR.validate(META_SCHEMA, JsonNodeAdapter.of(checked, pointer));
         }
         if (!result.isValid()) {
-            var error = result.getErrors().getFirst();
-            throw new IllegalArgumentException(
-                    error.getInstanceLocation() + ": " + error.getError());
+            Violation first = toViolation(result.getErrors().getFirst());
+            throw new IllegalArgumentException(first.pointer() + ": " + first.detail());
         }
     }
 
     /** Like the constructor, but shares the instance between equal documents. */
-    public static BodySchema of(Object document) {
-        return COMPILED.get(document, BodySchema::new);
+    public static CompiledSchema of(Object document) {
+        return COMPILED.get(document, CompiledSchema::new);
     }
 
     /**
      * Detects invalid references and patterns, which the validator would otherwise report as errors
-     * in every request body.
+     * in every value.
      *
      * @param keywords receives the keywords in use
      */
@@ -197,19 +208,13 @@ public final class BodySchema {
         }
     }
 
-    /**
-     * Returns the violations, or an empty list if the body is valid. A body that takes too long to
-     * validate is invalid.
-     *
-     * @param budget charged with the memory that the validation needs
-     * @throws io.patchbay.wamp.format.DecodeLimitException if the budget is exceeded
-     */
-    public List<Violation> validate(@Nullable Object body, DecodeBudget budget) {
+    @Override
+    public List<Violation> validate(@Nullable Object value, DecodeBudget budget) {
         Validator.Result result;
         try {
             result =
                     new SchemaEvaluation(budget, isContextFree)
-                            .run(body, node -> validator.validate(schema, node));
+                            .run(value, node -> validator.validate(schema, node));
         } catch (ValidationAbortedException e) {
             return List.of(new Violation(e.pointer(), String.valueOf(e.getMessage())));
         }
@@ -219,8 +224,18 @@ public final class BodySchema {
         }
         return result.getErrors().stream()
                 .limit(MAX_REPORTED_VIOLATIONS)
-                .map(error -> new Violation(error.getInstanceLocation(), error.getError()))
+                .map(CompiledSchema::toViolation)
                 .toList();
+    }
+
+    private static Violation toViolation(dev.harrel.jsonschema.Error error) {
+        String pointer = error.getInstanceLocation();
+        String keyword = Objects.requireNonNullElse(error.getKeyword(), "");
+        if (!keyword.equals(REQUIRED)) {
+            return new Violation(pointer, keyword, error.getError(), List.of());
+        }
+        List<String> missing = List.of(error.getError().split(NAME_SEPARATOR, -1));
+        return new Violation(pointer, keyword, MESSAGES.getMessage(REQUIRED, missing), missing);
     }
 
     /** Adapts already parsed values for the validator. */

@@ -1,4 +1,4 @@
-package io.patchbay.gateway.rest.traffic;
+package io.patchbay.jsonschema;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;

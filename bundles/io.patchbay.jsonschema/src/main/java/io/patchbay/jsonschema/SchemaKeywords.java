@@ -1,4 +1,4 @@
-package io.patchbay.gateway.rest.traffic;
+package io.patchbay.jsonschema;
 
 import com.google.re2j.Pattern;
 
@@ -65,7 +65,7 @@ final class SchemaKeywords implements EvaluatorFactory {
                 default -> standard(schema, name, value);
             };
         } catch (IllegalArgumentException e) {
-            // The validator also parses literals such as examples. BodySchema checks the rest.
+            // The validator also parses literals such as examples. CompiledSchema checks the rest.
             return Optional.of((context, node) -> Result.failure("Schema has an invalid pattern"));
         }
     }

@@ -1,4 +1,4 @@
-package io.patchbay.gateway.rest.traffic;
+package io.patchbay.jsonschema;
 
 import dev.harrel.jsonschema.EvaluationContext;
 import dev.harrel.jsonschema.Evaluator;

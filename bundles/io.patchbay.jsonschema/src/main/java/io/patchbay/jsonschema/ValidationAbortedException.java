@@ -1,4 +1,4 @@
-package io.patchbay.gateway.rest.traffic;
+package io.patchbay.jsonschema;
 
 /** Signals that a value cannot be validated, which makes it invalid. Has no stack trace. */
 final class ValidationAbortedException extends RuntimeException {

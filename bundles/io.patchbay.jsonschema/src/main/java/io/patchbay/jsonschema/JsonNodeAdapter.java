@@ -1,4 +1,4 @@
-package io.patchbay.gateway.rest.traffic;
+package io.patchbay.jsonschema;
 
 import dev.harrel.jsonschema.JsonNode;
 import dev.harrel.jsonschema.SimpleType;
@@ -13,6 +13,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,10 @@ final class JsonNodeAdapter implements JsonNode {
             String pointer,
             List<JsonNode> items,
             Map<String, JsonNode> fields) {
-        this.value = value;
+        this.value =
+                value instanceof byte[] binary
+                        ? "\0" + Base64.getEncoder().encodeToString(binary)
+                        : value;
         this.pointer = pointer;
         this.type = type(value, pointer);
         this.items = items;

@@ -1,0 +1,12 @@
+/**
+ * Validation of untrusted values against JSON Schemas; see {@link
+ * io.patchbay.api.schema.SchemaCompiler}.
+ */
+@NullMarked
+@Export
+@Version("1.0.0")
+package io.patchbay.api.schema;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,0 +1,17 @@
+package io.patchbay.jsonschema;
+
+import io.patchbay.api.schema.JsonSchema;
+import io.patchbay.api.schema.SchemaCompiler;
+
+import org.osgi.service.component.annotations.Component;
+
+import java.util.Map;
+
+/** Offers {@link CompiledSchema} to plug-ins. */
+@Component
+public final class SchemaCompilerService implements SchemaCompiler {
+    @Override
+    public JsonSchema compile(Map<String, ?> schema) {
+        return CompiledSchema.of(schema);
+    }
+}
