@@ -309,6 +309,10 @@ public final class SecurityComponent
         return directory;
     }
 
+    SecurityRepository repository() {
+        return repository;
+    }
+
     OperationExecutor executor() {
         return executor;
     }

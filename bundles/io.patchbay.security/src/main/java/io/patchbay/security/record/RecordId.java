@@ -40,9 +40,21 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
      */
     public static final String REVOCATIONS = "security.revocations";
 
+    /** The map of the documents of plug-ins, keyed by collection and name. */
+    public static final String DOCUMENTS = "security.documents";
+
     /** The maps that hold a realm's contents, with one key per record. */
     public static final List<String> REALM_CONTENT_MAPS =
-            List.of(GROUPS, USERS, ALIASES, SOURCES, GRANTS, TICKETS, TOKENS, REVOCATIONS);
+            List.of(
+                    GROUPS,
+                    USERS,
+                    ALIASES,
+                    SOURCES,
+                    GRANTS,
+                    TICKETS,
+                    TOKENS,
+                    REVOCATIONS,
+                    DOCUMENTS);
 
     /** The maps whose records every node keeps decoded. */
     public static final List<String> CACHED_MAPS = List.of(REALMS, GROUPS, SOURCES, GRANTS);
@@ -97,6 +109,14 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
                 grant.match().wireName(),
                 grant.uri().toString(),
                 String.join(" ", grant.permissions()));
+    }
+
+    public static RecordId document(Uri realm, String collection, String name) {
+        return inRealm(DOCUMENTS, realm, collection, name);
+    }
+
+    public boolean isDocumentOf(String collection) {
+        return map.equals(DOCUMENTS) && firstName().equals(collection);
     }
 
     /** Returns the ID of the marker for a scope of a user's sources, tickets or OAuth 2 grants. */
