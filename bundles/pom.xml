@@ -56,6 +56,7 @@
     <module>io.patchbay.gateway.outbound</module>
     <module>io.patchbay.management.wamp</module>
     <module>io.patchbay.traffic</module>
+    <module>io.patchbay.contracts</module>
     <module>io.patchbay.management.rest</module>
     <module>io.patchbay.console</module>
     <module>io.patchbay.gateway.rest</module>

@@ -43,6 +43,7 @@ nav:
           - Outbound connections: guides/outbound.md
           - Quotas: guides/quotas.md
       - Applications:
+          - Contracts: guides/contracts.md
           - Resuming after a disconnect: guides/resuming.md
       - HTTP and REST:
           - HTTP listeners: guides/http.md

@@ -3,6 +3,7 @@ package io.patchbay.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.cli.admin.ConfigApplyCommand;
+import io.patchbay.cli.admin.ContractCommands;
 import io.patchbay.cli.admin.HistoryCommands;
 import io.patchbay.cli.admin.IntegrationCommands;
 import io.patchbay.cli.admin.NodeCommands;
@@ -102,6 +103,7 @@ public final class Main {
                         TrafficCommands.top(),
                         TraceCommand.command(),
                         TrafficCommands.failures(),
+                        ContractCommands.contract(),
                         IntegrationCommands.api(),
                         IntegrationCommands.bridge(),
                         NodeCommands.cluster().subcommands(ToolCommands.certificates()),

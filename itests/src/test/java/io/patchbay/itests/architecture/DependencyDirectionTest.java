@@ -114,6 +114,7 @@ class DependencyDirectionTest {
                     "io.patchbay.metrics",
                     "io.patchbay.tracing",
                     "io.patchbay.traffic",
+                    "io.patchbay.contracts",
                     "io.patchbay.store",
                     "io.patchbay.cluster",
                     "io.patchbay.bridge",
@@ -162,6 +163,20 @@ class DependencyDirectionTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage("io.patchbay.spi..", "io.patchbay.support..");
+
+    /** It proves that a plug-in can do the same. */
+    @ArchTest
+    static final ArchRule contractsUseOnlyThePublicApi =
+            classes()
+                    .that(resideInAPackage("io.patchbay.contracts.."))
+                    .should(
+                            onlyDependOnClassesThat(
+                                    packages(
+                                            ANNOTATIONS,
+                                            "org.slf4j",
+                                            WAMP,
+                                            API,
+                                            "io.patchbay.contracts")));
 
     @ArchTest
     static final ArchRule noBundleDependsOnCore =

@@ -24,7 +24,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Tests the replication of API specifications and ticket revocations between two nodes. */
+/**
+ * Tests the replication of API specifications, contracts and ticket revocations between two nodes.
+ */
 class GatewayClusterIT {
     private static final String API = "bondy.http_gateway.api.";
 
@@ -70,6 +72,32 @@ class GatewayClusterIT {
             awaitReplication().until(() -> status(n1) == 404);
 
             assertRevocationEndsRemoteSession(n1, admin1, n2);
+            assertContractAppliesOnOtherNode(admin1, n2);
+        }
+    }
+
+    private static void assertContractAppliesOnOtherNode(Caller admin, ManagedRouter other)
+            throws IOException {
+        var entry = Map.of("kind", "procedure", "uri", "add", "args_schema", Map.of("minItems", 2));
+        admin.result(
+                "bondy.interface.load",
+                Map.of(
+                        "id",
+                        "math",
+                        "realm",
+                        ManagedRouter.REALM,
+                        "validation",
+                        "enforce",
+                        "entries",
+                        List.of(entry)));
+        try (Caller caller = other.operator()) {
+            awaitReplication()
+                    .until(() -> caller.call("add", 1).error().endsWith("invalid_argument"));
+
+            admin.result("bondy.interface.delete", "math");
+
+            awaitReplication()
+                    .until(() -> caller.call("add", 1).error().endsWith("no_such_procedure"));
         }
     }
 

@@ -52,19 +52,6 @@ enum OverloadScenario {
                                             + ",{},\"wamp.session.add_testament\",[\"t\","
                                             + manyMaps(2000)
                                             + ",{}]]")),
-    REFLECTION(
-            flood ->
-                    send(
-                            flood,
-                            900,
-                            id ->
-                                    "[48,"
-                                            + id
-                                            + ",{},\"wamp.reflect.define\",[\"d."
-                                            + id
-                                            + "\",{\"type\":\"topic\",\"x\":"
-                                            + manyMaps(300)
-                                            + "}]]")),
     AUTHORIZATION_BACKLOG("authorized", OverloadScenario::stallAuthorizer),
     LONG_POLL_QUEUES(OverloadScenario::publishToLongPollClients),
     SSE_QUEUES(OverloadScenario::publishToSseClients),
@@ -187,17 +174,15 @@ enum OverloadScenario {
     }
 
     private static void ignoreMetaResults(Flood flood) throws IOException {
-        String definition = "{\"type\":\"topic\",\"x\":\"" + "x".repeat(7000) + "\"}";
-        flood.join().ask("[48,1,{},\"wamp.reflect.define\",[\"meta\"," + definition + "]]");
+        // Each result lists about 7 KB of subscription IDs.
+        Peer subscriber = flood.join();
+        for (int i = 0; i < 400; i++) {
+            subscriber.ask("[32,1,{},\"meta." + i + "\"]");
+        }
         flood.repeat(
                 () ->
                         flood.join()
-                                .send(
-                                        700,
-                                        id ->
-                                                "[48,"
-                                                        + id
-                                                        + ",{},\"wamp.reflect.describe\",[\"meta\"]]"));
+                                .send(700, id -> "[48," + id + ",{},\"wamp.subscription.list\"]"));
     }
 
     private static void callWithoutAnswer(

@@ -43,6 +43,78 @@ class RealmManagementIT {
 
     @Test
     @Exercises({
+        "bondy.interface.load",
+        "bondy.interface.get",
+        "bondy.interface.list",
+        "bondy.contract.list",
+        "bondy.contract.asyncapi",
+        "bondy.contract.schema",
+        "wamp.reflection.topic.list",
+        "wamp.reflection.topic.describe"
+    })
+    void keepsContractsUntilTheirRealmIsDeleted() throws IOException {
+        String realm = "com.described";
+        var grant =
+                Map.of(
+                        "roles",
+                        "all",
+                        "permissions",
+                        List.of("wamp.call", "wamp.publish"),
+                        "uri",
+                        "",
+                        "match",
+                        "prefix");
+        var definition =
+                Map.of(
+                        "uri", realm,
+                        "authmethods", List.of("trust"),
+                        "users", List.of(Map.of("username", "joe")),
+                        "sources", sources(),
+                        "grants", List.of(grant));
+        var entry =
+                Map.of(
+                        "realm",
+                        realm,
+                        "kind",
+                        "topic",
+                        "uri",
+                        "news",
+                        "args_schema",
+                        Map.of("minItems", 1));
+        var document = Map.of("id", "press", "validation", "enforce", "entries", List.of(entry));
+        try (Caller admin = router.admin()) {
+            assertThat(admin.call("bondy.interface.load", document).error()).endsWith("not_found");
+            admin.result("bondy.realm.create", definition);
+            admin.result("bondy.interface.load", document);
+
+            try (Caller joe = router.caller(realm, "joe")) {
+                assertThat(joe.publishError("news")).isEqualTo("wamp.error.invalid_argument");
+                assertThat(joe.result("wamp.reflection.topic.list")).isEqualTo(List.of("news"));
+                assertThat(Caller.dict(joe.result("wamp.reflection.topic.describe", "news")))
+                        .containsEntry("source", "press");
+                assertThat(joe.call("bondy.interface.load", document).error())
+                        .endsWith("not_authorized");
+            }
+            assertThat(admin.result("bondy.contract.list", realm).toString())
+                    .contains("violations=1");
+            assertThat(Caller.dict(admin.result("bondy.contract.asyncapi", realm)))
+                    .containsKey("channels");
+            assertThat(Caller.dict(admin.result("bondy.contract.schema", realm)))
+                    .containsKey("properties");
+            assertThat(Caller.list(admin.result("bondy.interface.list")))
+                    .containsExactly(admin.result("bondy.interface.get", "press"));
+
+            admin.call("bondy.realm.delete", List.of(realm), Map.of("force", true));
+            admin.result("bondy.realm.create", definition);
+
+            RouterProcess.eventually()
+                    .until(() -> admin.result("bondy.interface.list").equals(List.of()));
+            admin.call("bondy.realm.delete", List.of(realm), Map.of("force", true));
+        }
+    }
+
+    @Test
+    @Exercises({
         "bondy.realm.create",
         "bondy.realm.get",
         "bondy.realm.list",

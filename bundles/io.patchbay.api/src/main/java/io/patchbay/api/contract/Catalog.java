@@ -22,7 +22,8 @@ public interface Catalog {
 
     /**
      * Returns the contract that applies to a concrete URI. As with registrations, an exact match
-     * takes precedence, then the longest prefix, then the wildcard whose empty components come last.
+     * takes precedence, then the longest prefix, then the wildcard whose empty components come
+     * last.
      */
     Optional<Contract> find(Uri realm, Contract.Kind kind, Uri uri);
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * API, their OpenAPI description and the reference derive. Create it with {@link
  * ManagementProcedure#inRealm} or one of its siblings. Immutable.
  *
- * @param name the URI without the {@code bondy.} prefix
+ * @param name the URI without the {@code bondy.} prefix, or one with {@link #REFLECTION_PREFIX}
  * @param summary what the operation does, as an imperative phrase without a period
  * @param result the type of the first positional result, or {@code null} if there is none
  * @param isResultOptional whether a call may return nothing instead of the result
@@ -31,6 +31,9 @@ public record ManagementOperation(
         @Nullable Action permission,
         int maxBodyBytes,
         List<Route> routes) {
+
+    /** The start of the only names that are complete URIs, which the WAMP specification defines. */
+    public static final String REFLECTION_PREFIX = "wamp.reflection.";
 
     /**
      * The target of an operation, which restricts its callers in addition to their grants. Except
@@ -92,7 +95,7 @@ public record ManagementOperation(
 
     /** Returns the canonical URI of the procedure. */
     public String uri() {
-        return "bondy." + name;
+        return name.startsWith(REFLECTION_PREFIX) ? name : "bondy." + name;
     }
 
     /** Returns the parameters of one kind, in order. */

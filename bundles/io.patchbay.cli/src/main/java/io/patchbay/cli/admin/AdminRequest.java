@@ -140,7 +140,7 @@ final class AdminRequest {
     private static String describe(String placeholder) {
         return switch (placeholder) {
             case "uri" -> "URI of the realm.";
-            case "session", "subscription", "api" ->
+            case "session", "subscription", "api", "document" ->
                     "ID of the " + placeholder.replace("api", "API") + ".";
             case "revision" -> "Revision number.";
             default -> "Name of the " + placeholder + ".";

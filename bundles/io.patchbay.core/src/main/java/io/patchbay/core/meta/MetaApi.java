@@ -44,10 +44,8 @@ public final class MetaApi implements RealmMetaApi {
     public MetaApi(Realm realm) {
         this.realm = realm;
         this.testaments = new Testaments(realm);
-        var reflection = new ReflectionProcedures(realm);
         nodeQueries.putAll(new LocalRegistryQueries(realm).nodeQueries());
         nodeQueries.putAll(new LocalSessionQueries(realm).nodeQueries());
-        nodeQueries.putAll(reflection.nodeQueries());
         nodeQueries.put(Testaments.REPLICATE, testaments::storeReplica);
         add(Feature.SESSION_META_API, "wamp.session.", new SessionProcedures(realm).byName());
         add(Feature.TESTAMENT_META_API, "wamp.session.", testaments.byName());
@@ -57,7 +55,6 @@ public final class MetaApi implements RealmMetaApi {
         add(Feature.SUBSCRIPTION_META_API, "wamp.subscription.", subscriptions.byName());
         this.history = new EventHistoryProcedures(realm, subscriptions);
         add(Feature.EVENT_HISTORY, "wamp.", history.byName());
-        add(Feature.REFLECTION, "wamp.", reflection.byName());
     }
 
     @Override

@@ -200,16 +200,6 @@ final class MetaCall {
     }
 
     /**
-     * Checks that the URI is valid and unreserved and that the action is authorized. Rejects the
-     * call otherwise.
-     */
-    boolean authorizeOrReject(Action action, Uri uri) {
-        return validator.validateOrReject(uri)
-                && validator.checkUnreservedOrReject(uri)
-                && validator.authorizeOrReject(action, uri);
-    }
-
-    /**
      * Continues the call after asking any dynamic authorizers about a further action. The task
      * still has to authorize that action. It does not run if the caller has left.
      */

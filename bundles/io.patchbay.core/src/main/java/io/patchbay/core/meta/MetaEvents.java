@@ -38,9 +38,6 @@ public final class MetaEvents implements RealmEventListener {
     private static final Uri ON_UNSUBSCRIBE = Uri.of("wamp.subscription.on_unsubscribe");
     private static final Uri ON_DELETE_SUBSCRIPTION = Uri.of("wamp.subscription.on_delete");
 
-    private static final Uri ON_DEFINE = Uri.of("wamp.reflect.on_define");
-    private static final Uri ON_UNDEFINE = Uri.of("wamp.reflect.on_undefine");
-
     private final Realm realm;
 
     public MetaEvents(Realm realm) {
@@ -115,14 +112,6 @@ public final class MetaEvents implements RealmEventListener {
         if (isLast) {
             publish(session, SUBSCRIPTION_META_API, ON_DELETE_SUBSCRIPTION, ids);
         }
-    }
-
-    /**
-     * Publishes {@code on_define}, or {@code on_undefine} when a URI's last definition is removed.
-     */
-    void definitionChanged(RouterSession session, ReflectionEntry entry, boolean isDefined) {
-        Supplier<Payload> payload = () -> Payload.of(entry.uri(), entry.kind().wireName());
-        publish(session, Feature.REFLECTION, isDefined ? ON_DEFINE : ON_UNDEFINE, payload);
     }
 
     private static Supplier<Payload> ids(RouterSession session, long entry) {

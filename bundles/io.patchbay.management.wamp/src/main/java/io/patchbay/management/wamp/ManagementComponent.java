@@ -92,7 +92,7 @@ public final class ManagementComponent implements ManagementEvents {
         }
         LocalSession session = opened.get();
         realmSessions.put(realm, session);
-        for (String prefix : ProcedureNameResolver.PREFIXES) {
+        for (String prefix : ProcedureNameResolver.REGISTERED_PREFIXES) {
             session.register(
                             Uri.of(prefix),
                             REGISTER_OPTIONS,

@@ -1,13 +1,21 @@
 package io.patchbay.management.wamp;
 
+import static io.patchbay.api.management.ManagementOperation.REFLECTION_PREFIX;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Maps procedure URIs with alternative prefixes or legacy names to canonical names. */
 final class ProcedureNameResolver {
     /** The equivalent prefixes under which all procedures are registered. */
-    static final List<String> PREFIXES = List.of("bondy.", "com.bondy.", "com.leapsight.bondy.");
+    private static final List<String> PREFIXES =
+            List.of("bondy.", "com.bondy.", "com.leapsight.bondy.");
+
+    /** The prefixes of all URIs that can name a procedure. */
+    static final List<String> REGISTERED_PREFIXES =
+            Stream.concat(PREFIXES.stream(), Stream.of(REFLECTION_PREFIX)).toList();
 
     private static final String SECURITY = "security.";
     private static final String GATEWAY = "api_gateway.";
@@ -35,6 +43,9 @@ final class ProcedureNameResolver {
      * Returns the canonical name without its prefix, or empty if the URI has no management prefix.
      */
     static Optional<String> of(String uri) {
+        if (uri.startsWith(REFLECTION_PREFIX)) {
+            return Optional.of(uri);
+        }
         return PREFIXES.stream()
                 .filter(uri::startsWith)
                 .findFirst()

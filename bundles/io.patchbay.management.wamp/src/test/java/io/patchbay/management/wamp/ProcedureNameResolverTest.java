@@ -11,6 +11,7 @@ class ProcedureNameResolverTest {
     @CsvSource({
         "bondy.user.add, user.add",
         "com.bondy.user.add, user.add",
+        "wamp.reflection.topic.list, wamp.reflection.topic.list",
         "com.leapsight.bondy.user.add, user.add",
         "bondy.security.add_user, user.add",
         "bondy.security.find_user, user.get",

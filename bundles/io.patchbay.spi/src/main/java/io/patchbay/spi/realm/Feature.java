@@ -28,7 +28,6 @@ public enum Feature {
     PROGRESSIVE_CALL_RESULTS("dealer"),
     SHARDED_REGISTRATION("dealer"),
     SHARED_REGISTRATION("dealer"),
-    REFLECTION("broker", "dealer"),
     PAYLOAD_PASSTHRU_MODE("broker", "dealer"),
     SESSION_META_API("broker", "dealer"),
     TESTAMENT_META_API("dealer"),

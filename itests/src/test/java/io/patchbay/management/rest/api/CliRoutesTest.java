@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 class CliRoutesTest {
     private static final Pattern ARGUMENT = Pattern.compile("'([^']*)'|\\S+");
     private static final String GROUPS =
-            "patchbay (realm|user|group|grant|source|session|api|bridge|cluster|backup|bundle|feature|log) .*";
+            "patchbay (realm|user|group|grant|source|session|contract|api|bridge|cluster|backup|bundle|feature|log) .*";
     private static final String ACCEPTED = "accepted";
 
     @TempDir private Path base;

@@ -1,0 +1,150 @@
+package io.patchbay.contracts;
+
+import io.patchbay.api.contract.Contract;
+import io.patchbay.api.contract.Contract.Kind;
+import io.patchbay.api.intercept.InterceptedMessage;
+import io.patchbay.api.intercept.MessageKind;
+import io.patchbay.api.intercept.Selector;
+import io.patchbay.api.intercept.Verdict;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.contracts.PayloadValidator.Violation;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Validates intercepted messages against the catalog. Thread-safe. */
+final class ContractValidator implements MetricSource {
+    /** The error for a caller whose callee has violated the contract. */
+    static final Uri INVALID_RESULT = Uri.of("bondy.error.invalid_result");
+
+    private final StoredCatalog catalog;
+    private final LongAdder reported = new LongAdder();
+    private final LongAdder rejected = new LongAdder();
+
+    ContractValidator(StoredCatalog catalog) {
+        this.catalog = catalog;
+    }
+
+    /** Returns the selectors of all messages that have to be validated. */
+    List<Selector> selectors() {
+        var selectors = new ArrayList<Selector>();
+        for (RealmCatalog realm : catalog.all()) {
+            boolean validatesErrors =
+                    realm.entries().stream()
+                            .anyMatch(
+                                    entry ->
+                                            entry.contract().kind() == Kind.ERROR
+                                                    && entry.arguments() != null);
+            for (CatalogEntry entry : realm.entries()) {
+                Contract contract = entry.contract();
+                Set<MessageKind> kinds = validatedKinds(entry, validatesErrors);
+                if (!kinds.isEmpty()) {
+                    selectors.add(
+                            new Selector(entry.realm(), kinds, contract.match(), contract.uri()));
+                }
+            }
+        }
+        return selectors;
+    }
+
+    private static Set<MessageKind> validatedKinds(CatalogEntry entry, boolean validatesErrors) {
+        Set<MessageKind> kinds = EnumSet.noneOf(MessageKind.class);
+        Kind kind = entry.contract().kind();
+        if (kind != Kind.ERROR && entry.arguments() != null) {
+            kinds.add(kind == Kind.TOPIC ? MessageKind.PUBLICATION : MessageKind.CALL);
+        }
+        if (kind == Kind.PROCEDURE && entry.result() != null) {
+            kinds.add(MessageKind.RESULT);
+        }
+        if (kind == Kind.PROCEDURE && validatesErrors && entry.validation() != Validation.OFF) {
+            kinds.add(MessageKind.ERROR);
+        }
+        return kinds;
+    }
+
+    Verdict validate(InterceptedMessage message) {
+        boolean isResult = message.kind() == MessageKind.RESULT;
+        if (isResult && message.isProgress()) {
+            return Verdict.accept(); // a contract describes only the final result
+        }
+        Uri uri = Objects.requireNonNullElse(message.error(), message.uri());
+        CatalogEntry entry = catalog.of(message.session().realm()).find(kindOf(message), uri);
+        if (entry == null) {
+            return Verdict.accept();
+        }
+        PayloadValidator validator = isResult ? entry.result() : entry.arguments();
+        if (validator == null) {
+            return Verdict.accept();
+        }
+        return validator
+                .validate(message)
+                .map(violation -> onViolation(message, entry, violation))
+                .orElseGet(Verdict::accept);
+    }
+
+    private static Kind kindOf(InterceptedMessage message) {
+        return switch (message.kind()) {
+            case PUBLICATION -> Kind.TOPIC;
+            case CALL, RESULT -> Kind.PROCEDURE;
+            case ERROR -> Kind.ERROR;
+        };
+    }
+
+    private Verdict onViolation(
+            InterceptedMessage message, CatalogEntry entry, Violation violation) {
+        String subject = subject(message);
+        String summary = subject + violation.summary();
+        entry.violations().add(message, entry.validation(), summary);
+        if (entry.validation() == Validation.REPORT) {
+            reported.increment();
+            return new Verdict.Accept(summary);
+        }
+        rejected.increment();
+        // Traces show the message without a permission for payloads. A caller must not see the
+        // values that the contract keeps from it.
+        return switch (message.kind()) {
+            case PUBLICATION, CALL ->
+                    reject(
+                            WampError.INVALID_ARGUMENT,
+                            summary,
+                            subject + violation.detail(),
+                            violation);
+            case RESULT, ERROR -> reject(INVALID_RESULT, summary, summary, violation);
+        };
+    }
+
+    private static String subject(InterceptedMessage message) {
+        return switch (message.kind()) {
+            case PUBLICATION -> "invalid event of " + message.uri() + ": ";
+            case CALL -> "invalid call of " + message.uri() + ": ";
+            case RESULT -> "invalid result of " + message.uri() + ": ";
+            case ERROR -> "invalid error " + message.error() + " of " + message.uri() + ": ";
+        };
+    }
+
+    private static Verdict reject(Uri error, String summary, String detail, Violation violation) {
+        return new Verdict.Reject(
+                error, summary, Dict.of(Map.of("message", detail, "field", violation.field())));
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        Map.of("reported", reported, "rejected", rejected)
+                .forEach(
+                        (action, count) ->
+                                sink.counter(
+                                        "patchbay_contract_violations_total",
+                                        "Messages that violated their contract.",
+                                        count.doubleValue(),
+                                        "action",
+                                        action));
+    }
+}

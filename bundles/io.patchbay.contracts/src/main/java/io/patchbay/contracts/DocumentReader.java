@@ -1,0 +1,220 @@
+package io.patchbay.contracts;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.contract.Contract;
+import io.patchbay.api.contract.Contract.Kind;
+import io.patchbay.api.contract.PayloadSchema;
+import io.patchbay.api.schema.JsonSchema;
+import io.patchbay.api.schema.SchemaCompiler;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+import io.patchbay.wamp.format.LetterCase;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Parses one interface document, in Bondy's format with some additions. Not thread-safe. */
+final class DocumentReader {
+    private static final int MAX_ID_LENGTH = 255;
+    private static final String EXTENSION_PREFIX = "x-";
+    private static final String REALM = "realm";
+    private static final String VERSION = "version";
+    private static final String VALIDATION = "validation";
+    private static final String RESULT_PREFIX = "result_";
+
+    /** Where a document comes from. */
+    enum Origin {
+        /** Everything is checked. */
+        OPERATOR,
+        /** It may have the keys of a newer release. Only the schemas in use are compiled. */
+        STORE
+    }
+
+    private final SchemaCompiler compiler;
+    private final Origin origin;
+    private final Map<String, Object> json;
+    private final ConfigReader root;
+    private final String id;
+    private final Map<String, Object> definitions;
+
+    private DocumentReader(SchemaCompiler compiler, Origin origin, Map<String, Object> json) {
+        this.compiler = compiler;
+        this.origin = origin;
+        this.json = json;
+        this.root = ConfigReader.of("document", json);
+        this.id = root.get("id").asString();
+        this.definitions = root.get(Schemas.DEFS).asMap();
+    }
+
+    /**
+     * @throws ConfigException if the document is invalid
+     */
+    static InterfaceDocument read(
+            Map<String, Object> json, Origin origin, SchemaCompiler compiler) {
+        return new DocumentReader(compiler, origin, json).read();
+    }
+
+    private InterfaceDocument read() {
+        if (id.isEmpty()
+                || id.length() > MAX_ID_LENGTH
+                || id.chars().anyMatch(Character::isISOControl)) {
+            throw root.invalid("id", "1 to " + MAX_ID_LENGTH + " printable characters");
+        }
+        root.get("description").asString("");
+        Inherited defaults =
+                new Inherited(
+                        root.get(REALM).asString(""),
+                        root.get(VERSION).asString(""),
+                        Validation.read(root.get(VALIDATION), Validation.OFF));
+        List<ConfigReader> items = root.get(InterfaceDocument.ENTRIES).items("an array of entries");
+        if (items.isEmpty()) {
+            throw root.invalid(InterfaceDocument.ENTRIES, "at least one entry");
+        }
+        var entries = new ArrayList<CatalogEntry>();
+        var keys = new HashSet<Map.Entry<Uri, CatalogEntry.Key>>();
+        for (ConfigReader item : items) {
+            CatalogEntry entry = entry(item, defaults);
+            if (!keys.add(Map.entry(entry.realm(), entry.key()))) {
+                throw item.error("describes " + entry.key() + " a second time");
+            }
+            entries.add(entry);
+        }
+        extensions(root);
+        if (origin == Origin.OPERATOR) {
+            root.rejectUnknownKeys();
+        }
+        return new InterfaceDocument(id, json, entries);
+    }
+
+    /** What a document sets for all its entries. */
+    private record Inherited(String realm, String version, Validation validation) {}
+
+    private CatalogEntry entry(ConfigReader item, Inherited defaults) {
+        String realm = LetterCase.lower(item.get(REALM).asString(defaults.realm()));
+        if (!Uri.of(realm).isValid(UriRule.LOOSE)) {
+            throw item.invalid(REALM, "the URI of a realm");
+        }
+        item.getChoice("format", CatalogEntry.FORMAT);
+        Contract contract = contract(item);
+        Validation validation = validation(item, contract.uri(), defaults.validation());
+        return new CatalogEntry(
+                Uri.of(realm),
+                contract,
+                id,
+                item.get(VERSION).asString(defaults.version()),
+                validation,
+                validator(item, "", contract.arguments(), validation),
+                validator(item, RESULT_PREFIX, contract.result(), validation),
+                new ViolationLog());
+    }
+
+    private Contract contract(ConfigReader item) {
+        item.get("kind").asString();
+        Kind kind = Kind.valueOf(constant(item.getChoice("kind", "procedure", "topic", "error")));
+        MatchPolicy match =
+                MatchPolicy.valueOf(
+                        constant(item.getChoice("match_policy", "exact", "prefix", "wildcard")));
+        return new Contract(
+                kind,
+                uri(item.get("uri"), match),
+                match,
+                item.get("description").asString(""),
+                payload(item, ""),
+                payload(item, RESULT_PREFIX),
+                item.get("errors").optionalItems("an array of URIs").stream()
+                        .map(error -> uri(error, MatchPolicy.EXACT))
+                        .toList(),
+                extensions(item));
+    }
+
+    private static String constant(String choice) {
+        return choice.toUpperCase(Locale.ROOT);
+    }
+
+    private static Uri uri(ConfigReader json, MatchPolicy match) {
+        Uri uri = Uri.of(json.asString());
+        boolean isExact = match == MatchPolicy.EXACT;
+        boolean isValid = isExact ? uri.isValid(UriRule.LOOSE) : uri.isValidPattern(UriRule.LOOSE);
+        if (!isValid || uri.toString().length() > Uri.MAX_LENGTH) {
+            throw json.invalid(isExact ? "a URI" : "a URI pattern");
+        }
+        return uri;
+    }
+
+    /** The router's own URIs can be described, but not intercepted. */
+    private static Validation validation(ConfigReader item, Uri uri, Validation inherited) {
+        Validation mode =
+                Validation.read(
+                        item.get(VALIDATION), uri.isReserved() ? Validation.OFF : inherited);
+        if (uri.isReserved() && mode != Validation.OFF) {
+            throw item.invalid(VALIDATION, "\"off\", because the URI is reserved");
+        }
+        return mode;
+    }
+
+    private static Map<String, Object> extensions(ConfigReader object) {
+        var extensions = new LinkedHashMap<String, Object>();
+        for (Object member : Schemas.object(object.value()).keySet()) {
+            if (member instanceof String name && name.startsWith(EXTENSION_PREFIX)) {
+                Object value = object.get(name).value();
+                if (value != null) {
+                    extensions.put(name, value);
+                }
+            }
+        }
+        return extensions;
+    }
+
+    private PayloadSchema payload(ConfigReader item, String prefix) {
+        return new PayloadSchema(
+                schema(item.get(prefix + "args_schema"), "array"),
+                schema(item.get(prefix + "kwargs_schema"), "object"));
+    }
+
+    private @Nullable Map<String, Object> schema(ConfigReader json, String type) {
+        if (json.value() == null) {
+            return null;
+        }
+        Map<String, Object> schema = json.asMap();
+        // A schema for the only argument is an easy mistake, and no message could satisfy it.
+        if (schema.get("type") instanceof String declared && !declared.equals(type)) {
+            throw json.invalid("type", "\"" + type + "\", which holds all these arguments");
+        }
+        try {
+            return Schemas.selfContained(schema, definitions);
+        } catch (IllegalArgumentException e) {
+            throw json.error("is invalid, expected " + e.getMessage());
+        }
+    }
+
+    private @Nullable PayloadValidator validator(
+            ConfigReader item, String prefix, PayloadSchema payload, Validation mode) {
+        if (!payload.isDescribed() || (mode == Validation.OFF && origin == Origin.STORE)) {
+            return null;
+        }
+        var validator =
+                new PayloadValidator(
+                        compile(item.get(prefix + "args_schema"), Schemas.args(payload)),
+                        compile(item.get(prefix + "kwargs_schema"), Schemas.kwargs(payload)));
+        return mode == Validation.OFF ? null : validator;
+    }
+
+    private JsonSchema compile(ConfigReader json, Map<String, Object> schema) {
+        // The dialect is the default one, and naming it would load a meta-schema per schema.
+        var plain = new LinkedHashMap<>(schema);
+        plain.remove(Schemas.DIALECT);
+        try {
+            return compiler.compile(plain);
+        } catch (IllegalArgumentException e) {
+            throw json.error("is invalid, expected " + e.getMessage());
+        }
+    }
+}

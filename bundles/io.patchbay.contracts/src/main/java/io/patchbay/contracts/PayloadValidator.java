@@ -1,0 +1,78 @@
+package io.patchbay.contracts;
+
+import io.patchbay.api.intercept.InterceptedMessage;
+import io.patchbay.api.schema.JsonSchema;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+
+import java.util.Optional;
+
+/** The compiled schemas of a payload. Thread-safe. */
+record PayloadValidator(JsonSchema args, JsonSchema kwargs) {
+    /** The memory for decoding and validating one payload, which also bounds the time. */
+    static final long MAX_BYTES = 8 << 20;
+
+    private static final int MAX_FIELD_LENGTH = 200;
+
+    /**
+     * The first reason why a payload is invalid.
+     *
+     * @param field a JSON Pointer that starts with {@code /args} or {@code /kwargs}, or an empty
+     *     string for the whole payload
+     * @param detail an explanation for the sender, which may quote the payload
+     * @param summary an explanation for others, which does not
+     */
+    record Violation(String field, String detail, String summary) {
+        private static Violation ofPayload(String problem) {
+            return new Violation("", problem, problem);
+        }
+
+        private static Violation of(String part, JsonSchema.Violation cause) {
+            if (!cause.missing().isEmpty()) {
+                String name = cause.missing().getFirst().replace("~", "~0").replace("/", "~1");
+                String field = printable(part + cause.pointer() + "/" + name);
+                return new Violation(field, field + " is missing", field + " is missing");
+            }
+            String field = printable(part + cause.pointer());
+            String detail = field + ": " + cause.detail();
+            // Only the messages of keywords quote values.
+            String summary = field + " violates '" + cause.keyword() + "'";
+            return new Violation(field, detail, cause.keyword().isEmpty() ? detail : summary);
+        }
+
+        /** The sender chooses the keys of its objects. */
+        private static String printable(String pointer) {
+            var text = new StringBuilder();
+            pointer.codePoints()
+                    .limit(MAX_FIELD_LENGTH)
+                    .forEach(c -> text.appendCodePoint(Character.isISOControl(c) ? '?' : c));
+            return text.toString();
+        }
+    }
+
+    Optional<Violation> validate(InterceptedMessage message) {
+        // The receiver would unpack arguments that were not validated.
+        if (message.isPassthru()) {
+            return Optional.of(Violation.ofPayload("an opaque payload cannot be validated"));
+        }
+        var budget = new DecodeBudget(MAX_BYTES, bytes -> true);
+        try {
+            Payload payload = message.payload().decoded(budget);
+            if (message.isContinuation() && payload.count() == 0) {
+                return Optional.empty(); // only ends a progressive call
+            }
+            return first("/args", args, payload.args(), budget)
+                    .or(() -> first("/kwargs", kwargs, payload.kwargs(), budget));
+        } catch (DecodeLimitException e) {
+            return Optional.of(Violation.ofPayload("the payload is too large to be validated"));
+        }
+    }
+
+    private static Optional<Violation> first(
+            String part, JsonSchema schema, Object value, DecodeBudget budget) {
+        return schema.validate(value, budget).stream()
+                .findFirst()
+                .map(cause -> Violation.of(part, cause));
+    }
+}

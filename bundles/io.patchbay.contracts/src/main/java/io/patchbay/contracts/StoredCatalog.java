@@ -1,0 +1,249 @@
+package io.patchbay.contracts;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.schema.SchemaCompiler;
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.store.RealmDocuments;
+import io.patchbay.api.store.RealmDocuments.Change;
+import io.patchbay.contracts.DocumentReader.Origin;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/**
+ * The catalogs of all realms, which follow the stored documents. One thread compiles and writes the
+ * documents; reads are lock-free. Thread-safe.
+ */
+final class StoredCatalog implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredCatalog.class);
+    private static final String COLLECTION = "io.patchbay.contracts";
+
+    private final RealmDocuments store;
+    private final SchemaCompiler compiler;
+    private final ExecutorService worker =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().daemon().name("patchbay-contracts").factory());
+
+    /** Only the realms that have documents. */
+    private final Map<Uri, RealmCatalog> realms = new ConcurrentHashMap<>();
+
+    /** The realms for which a reload is queued. */
+    private final Set<Uri> stale = ConcurrentHashMap.newKeySet();
+
+    private final List<Consumer<Uri>> listeners = new CopyOnWriteArrayList<>();
+    private final ListenerRegistration registration;
+
+    /** Loads the stored documents. */
+    StoredCatalog(RealmDocuments store, SchemaCompiler compiler) {
+        this.store = store;
+        this.compiler = compiler;
+        this.registration = store.listen(COLLECTION, this::onChanged);
+        store.realms(COLLECTION).forEach(this::reload);
+    }
+
+    RealmCatalog of(Uri realm) {
+        return realms.getOrDefault(realm, RealmCatalog.EMPTY);
+    }
+
+    /** Like {@link #of}, but throws a {@link WampException} if there is no such realm. */
+    RealmCatalog require(Uri realm) {
+        if (!store.hasRealm(realm)) {
+            throw ManagementError.exception(
+                    ManagementError.NOT_FOUND, "realm '" + realm + "' does not exist");
+        }
+        return of(realm);
+    }
+
+    Collection<RealmCatalog> all() {
+        return realms.values();
+    }
+
+    /** Returns the sources of all documents by ID, each with the entries of all realms. */
+    SortedMap<String, Map<String, Object>> sources() {
+        var sources = new TreeMap<String, Map<String, Object>>();
+        for (RealmCatalog catalog : new TreeMap<>(realms).values()) {
+            for (InterfaceDocument part : catalog.documents()) {
+                sources.merge(part.id(), part.json(), InterfaceDocument::join);
+            }
+        }
+        return sources;
+    }
+
+    ListenerRegistration listen(Consumer<Uri> listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /** Stores or replaces a document. The stage completes once it is in effect on this node. */
+    CompletionStage<Void> load(Map<String, Object> json) {
+        return submit(
+                () -> {
+                    InterfaceDocument document = parse(json);
+                    document.entries().forEach(this::checkOwner);
+                    replace(document.id(), document.splitByRealm());
+                });
+    }
+
+    /** Removes a document from all realms. */
+    CompletionStage<Void> delete(String id) {
+        return submit(
+                () -> {
+                    if (realmsOf(id).isEmpty()) {
+                        throw notFound(id);
+                    }
+                    replace(id, Map.of());
+                });
+    }
+
+    static WampException notFound(String id) {
+        return ManagementError.exception(
+                ManagementError.NOT_FOUND, "interface document '" + id + "' does not exist", "id");
+    }
+
+    private CompletionStage<Void> submit(Runnable task) {
+        try {
+            return CompletableFuture.runAsync(task, worker);
+        } catch (RejectedExecutionException e) {
+            throw stopping();
+        }
+    }
+
+    private static WampException stopping() {
+        return ManagementError.exception(WampError.UNAVAILABLE, "the contracts bundle is stopping");
+    }
+
+    private InterfaceDocument parse(Map<String, Object> json) {
+        try {
+            return DocumentReader.read(json, Origin.OPERATOR, compiler);
+        } catch (ConfigException e) {
+            throw ManagementError.exception(
+                    e.isMissing()
+                            ? ManagementError.MISSING_REQUIRED_VALUE
+                            : ManagementError.INVALID_VALUE,
+                    e.getMessage(),
+                    e.path());
+        }
+    }
+
+    private void checkOwner(CatalogEntry entry) {
+        CatalogEntry existing = of(entry.realm()).get(entry.key());
+        if (existing != null && !existing.source().equals(entry.source())) {
+            throw ManagementError.exception(
+                    ManagementError.ALREADY_EXISTS,
+                    "%s of realm '%s' is already described by document '%s'"
+                            .formatted(entry.key(), entry.realm(), existing.source()));
+        }
+    }
+
+    private Set<Uri> realmsOf(String id) {
+        var found = new HashSet<>(realms.keySet());
+        found.removeIf(realm -> of(realm).document(id) == null);
+        return found;
+    }
+
+    private void replace(String id, Map<Uri, Map<String, Object>> parts) {
+        Set<Uri> affected = realmsOf(id);
+        affected.addAll(parts.keySet());
+        var changes = new ArrayList<Change>();
+        affected.forEach(realm -> changes.add(new Change(realm, id, parts.get(realm))));
+        try {
+            // Waiting lets the next document be checked against this one.
+            store.commit(COLLECTION, changes).toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw stopping();
+        }
+        affected.forEach(this::reload);
+    }
+
+    private void onChanged(Uri realm) {
+        if (!stale.add(realm)) {
+            return;
+        }
+        try {
+            worker.execute(
+                    () -> {
+                        stale.remove(realm);
+                        reload(realm);
+                    });
+        } catch (RejectedExecutionException stopped) {
+            stale.remove(realm);
+        }
+    }
+
+    private synchronized void reload(Uri realm) {
+        RealmCatalog previous = of(realm);
+        var documents = new TreeMap<String, InterfaceDocument>();
+        store.read(COLLECTION, realm)
+                .forEach(
+                        (id, json) ->
+                                documents.put(id, read(realm, id, json, previous.document(id))));
+        if (List.copyOf(documents.values()).equals(List.copyOf(previous.documents()))) {
+            return;
+        }
+        if (documents.isEmpty()) {
+            realms.remove(realm);
+        } else {
+            realms.put(realm, new RealmCatalog(documents));
+        }
+        listeners.forEach(listener -> notify(listener, realm));
+    }
+
+    private InterfaceDocument read(
+            Uri realm, String id, Map<String, Object> json, @Nullable InterfaceDocument previous) {
+        if (previous != null && previous.json().equals(json)) {
+            return previous;
+        }
+        try {
+            return DocumentReader.read(json, Origin.STORE, compiler);
+        } catch (RuntimeException | StackOverflowError e) {
+            LOG.error(
+                    "Failed to load stored interface document {} of realm {}: {}; any earlier version stays in effect until it is replaced or deleted",
+                    id,
+                    realm,
+                    e.getMessage());
+            return new InterfaceDocument(
+                    id, json, previous == null ? List.of() : previous.entries());
+        }
+    }
+
+    private static void notify(Consumer<Uri> listener, Uri realm) {
+        try {
+            listener.accept(realm);
+        } catch (RuntimeException e) {
+            LOG.error("Listener failed on a change to the contracts of realm {}", realm, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        registration.close();
+        worker.shutdown();
+    }
+}

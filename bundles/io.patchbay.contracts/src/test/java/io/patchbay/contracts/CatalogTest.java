@@ -1,0 +1,203 @@
+package io.patchbay.contracts;
+
+import static io.patchbay.contracts.ContractsFixture.A;
+import static io.patchbay.contracts.ContractsFixture.document;
+import static io.patchbay.contracts.ContractsFixture.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.contract.Contract;
+import io.patchbay.api.contract.Contract.Kind;
+import io.patchbay.api.store.RealmDocuments.Change;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+
+class CatalogTest {
+    private static final String TOPIC = "{'kind': 'topic', 'uri': 't', 'args_schema': {}}";
+
+    private final MemoryDocuments store = new MemoryDocuments();
+    private final ContractsFixture node = new ContractsFixture(store);
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Contract topic(String uri) {
+        return node.component.find(A, Kind.TOPIC, Uri.of(uri)).orElse(null);
+    }
+
+    @Test
+    void loadsReplacesAndDeletesDocumentOfBondyThatSpansRealms() {
+        Map<String, Object> bondy =
+                json(
+                        """
+                        {'id': 'api', 'version': '1.4.0', 'entries': [
+                          {'realm': 'a', 'kind': 'procedure', 'uri': 'p', 'description': 'Finds.',
+                           'format': 'json_schema_2020_12', 'match_policy': 'exact', 'version': '2',
+                           'kwargs_schema': {'type': 'object'}, 'errors': ['e']},
+                          {'realm': 'b', 'kind': 'topic', 'uri': 't'}]}
+                        """);
+
+        node.load(bondy);
+        assertThat(node.<Object>call("interface.get", "api")).isEqualTo(bondy);
+        assertThat(node.component.list(Uri.of("b"), Kind.TOPIC)).hasSize(1);
+        assertThat(node.selectors).isEmpty();
+
+        node.load(document("api", "report", TOPIC));
+        assertThat(node.component.list(Uri.of("b"), Kind.TOPIC)).isEmpty();
+        assertThat(node.component.list(A, Kind.PROCEDURE)).isEmpty();
+        assertThat(node.selectors).hasSize(1);
+
+        node.call("interface.delete", "api");
+        assertThat(node.<List<?>>call("interface.list")).isEmpty();
+        assertThat(node.selectors).isEmpty();
+        assertThatThrownBy(() -> node.call("interface.delete", "api"))
+                .hasMessageContaining("not_found");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    'kwarg_schema': {}|closest valid key is "kwargs_schema"
+                    'validation': 'on'|/entries/1/validation
+                    'format': 'avro'|/entries/1/format
+                    'realm': ''|the URI of a realm
+                    'errors': ['a..b']|/entries/1/errors/0
+                    'args_schema': {'type': 'string'}|expected "array"
+                    'args_schema': {'minItems': 'x'}|/minItems
+                    'args_schema': {'items': {'$ref': 'https://example.com/s'}}|references of the form
+                    'args_schema': {'items': {'$ref': 'file:///etc/passwd'}}|references of the form
+                    'args_schema': {'items': {'$id': 'https://example.com/s'}}|without $id
+                    'args_schema': {'items': {'$dynamicRef': '#x'}}|without $dynamicRef
+                    'args_schema': {'$ref': '#/$defs/Unknown'}|defines '#/$defs/Unknown'
+                    'args_schema': {'$ref': '#'}|circular
+                    'result_args_schema': {'items': {'pattern': '(?=a)'}}|RE2
+                    """)
+    void rejectsWholeDocumentWithInvalidEntryEvenIfValidationIsOff(String member, String message) {
+        var invalid =
+                document(
+                        "api",
+                        "off",
+                        TOPIC + ", {'kind': 'procedure', 'uri': 'p', " + member + "}");
+
+        assertThatThrownBy(() -> node.load(invalid)).hasMessageContaining(message);
+        assertThat(topic("t")).isNull();
+    }
+
+    @Test
+    void givesEachUriToOneEntry() {
+        node.load(document("first", "off", TOPIC));
+
+        assertThatThrownBy(() -> node.load(document("second", "off", TOPIC)))
+                .hasMessageContaining("already described by document 'first'");
+        assertThatThrownBy(() -> node.load(document("first", "off", TOPIC + "," + TOPIC)))
+                .hasMessageContaining("a second time");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.b.c, a.b.c",
+        "a.b.d, a.b.",
+        "a.x, a.",
+        "x.y.z, x..z",
+        "w.y.z, .y.z",
+        "wamp.y.z,"
+    })
+    void findsMostSpecificContract(String uri, String expected) {
+        node.load(
+                document(
+                        "api",
+                        "off",
+                        """
+                        {'kind': 'topic', 'uri': 'a.', 'match_policy': 'prefix'},
+                        {'kind': 'topic', 'uri': 'a.b.', 'match_policy': 'prefix'},
+                        {'kind': 'topic', 'uri': 'a..d', 'match_policy': 'wildcard'},
+                        {'kind': 'topic', 'uri': '.y.z', 'match_policy': 'wildcard'},
+                        {'kind': 'topic', 'uri': 'x..z', 'match_policy': 'wildcard'},
+                        {'kind': 'topic', 'uri': 'a.b.c'}
+                        """));
+
+        assertThat(topic(uri) == null ? null : topic(uri).uri().toString()).isEqualTo(expected);
+    }
+
+    @Test
+    void addsOnlyTheSharedDefinitionsThatASchemaNeeds() {
+        var document =
+                document(
+                        "api",
+                        "enforce",
+                        "{'kind': 'topic', 'uri': 't', 'x-a': {'b': 1}, 'kwargs_schema': {'$ref': '#/$defs/A'}}");
+        document.put("$defs", json("{'A': {'not': {'$ref': '#/$defs/B'}}, 'B': false, 'C': {}}"));
+
+        node.load(document);
+
+        assertThat(topic("t").arguments().kwargs().get("$defs"))
+                .isEqualTo(json("{'A': {'not': {'$ref': '#/$defs/B'}}, 'B': false}"));
+        assertThat(topic("t").extensions()).containsOnlyKeys("x-a");
+    }
+
+    @Test
+    void selectsStoredContractsAtStartAndFollowsOtherNodes() {
+        node.load(document("api", "enforce", TOPIC));
+
+        try (var other = new ContractsFixture(store)) {
+            assertThat(other.selectors).hasSize(1);
+            node.call("interface.delete", "api");
+            await().until(() -> other.selectors.isEmpty());
+        }
+    }
+
+    @Test
+    void toleratesNewKeysAndKeepsContractsOfDocumentThatBecomesInvalid() {
+        var newer = document("api", "enforce", TOPIC);
+        newer.put("future", true);
+        store.commit("", List.of(new Change(A, "api", newer)));
+        await().until(() -> node.selectors.size() == 1);
+
+        var invalid = document("api", "future", TOPIC);
+        store.commit("", List.of(new Change(A, "api", invalid)));
+        await().until(() -> invalid.equals(node.call("interface.get", "api")));
+
+        assertThat(topic("t")).isNotNull();
+        node.call("interface.delete", "api");
+        assertThat(topic("t")).isNull();
+    }
+
+    @Test
+    void exportsTuplesAndSharesOnlyEqualDefinitions() {
+        String entry =
+                "{'kind': 'topic', 'uri': '%s', 'args_schema': {'prefixItems': [{'$ref': '#/$defs/T'}],"
+                        + " 'items': false, '$defs': {'T': {'type': '%s'}}}}";
+        node.load(
+                document(
+                        "api",
+                        "off",
+                        String.join(
+                                ",",
+                                entry.formatted("t1", "string"),
+                                entry.formatted("t2", "string"),
+                                entry.formatted("t3", "null"))));
+
+        Map<String, Object> schema = node.call("contract.schema");
+
+        assertThat(schema.get("definitions"))
+                .isEqualTo(json("{'T': {'type': 'string'}, 'T2': {'type': 'null'}}"));
+        assertThat(Schemas.resolve("#/properties/topics/properties/t3/properties/args", schema))
+                .isEqualTo(
+                        json(
+                                "{'type': 'array', 'items': [{'$ref': '#/definitions/T2'}], 'additionalItems': false}"));
+    }
+}

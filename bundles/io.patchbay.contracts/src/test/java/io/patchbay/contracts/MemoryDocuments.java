@@ -1,0 +1,52 @@
+package io.patchbay.contracts;
+
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.store.RealmDocuments;
+import io.patchbay.wamp.Uri;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/** Holds one collection of the realms {@code a} and {@code b}. */
+final class MemoryDocuments implements RealmDocuments {
+    private final Map<Uri, Map<String, Map<String, Object>>> realms = new HashMap<>();
+    private final List<Consumer<Uri>> listeners = new CopyOnWriteArrayList<>();
+
+    @Override
+    public boolean hasRealm(Uri realm) {
+        return Set.of("a", "b").contains(realm.toString());
+    }
+
+    @Override
+    public synchronized Set<Uri> realms(String collection) {
+        return Set.copyOf(realms.keySet());
+    }
+
+    @Override
+    public synchronized Map<String, Map<String, Object>> read(String collection, Uri realm) {
+        return new TreeMap<>(realms.getOrDefault(realm, Map.of()));
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> commit(String collection, List<Change> changes) {
+        for (Change change : changes) {
+            realms.computeIfAbsent(change.realm(), realm -> new HashMap<>())
+                    .compute(change.name(), (name, previous) -> change.document());
+            listeners.forEach(listener -> listener.accept(change.realm()));
+        }
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public ListenerRegistration listen(String collection, Consumer<Uri> listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+}
