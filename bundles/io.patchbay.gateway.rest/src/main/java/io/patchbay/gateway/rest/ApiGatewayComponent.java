@@ -1,6 +1,7 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.contract.Catalog;
 import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
@@ -86,6 +87,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     private final ListenerRegistration storeListener;
     private volatile @Nullable Cluster cluster;
     private @Nullable ServiceRegistration<HttpRoute> registration;
+    private ListenerRegistration catalogListener = () -> {};
     private boolean deactivated;
     private volatile boolean isStarted;
 
@@ -211,6 +213,29 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
 
     void unsetCluster(Cluster removed) {
         cluster = cluster == removed ? null : cluster;
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    synchronized void setCatalog(Catalog catalog) {
+        catalogListener.close();
+        catalogListener = catalog.listen(realm -> onContractsChanged());
+        registry.setCatalog(catalog);
+        onContractsChanged();
+    }
+
+    synchronized void unsetCatalog(Catalog removed) {
+        if (removed.equals(registry.catalog())) {
+            catalogListener.close();
+            registry.setCatalog(null);
+            onContractsChanged();
+        }
+    }
+
+    /** Rebuilds the routes, which include the OpenAPI documents. */
+    private void onContractsChanged() {
+        if (isStarted && !worker.isShutdown()) {
+            worker.execute(() -> runLoggingErrors(() -> registry.refresh(false)));
+        }
     }
 
     private int nodeCount() {

@@ -337,7 +337,9 @@ final class ApiManagementProcedures {
                 return completedStage(
                         Payload.of(
                                 ApiRedactor.redact(
-                                        new OpenApiExporter(api, version, true).document())));
+                                        new OpenApiExporter(api, version, true)
+                                                .withContracts(registry.catalog())
+                                                .document())));
             }
         }
         throw notFound("API version not found");

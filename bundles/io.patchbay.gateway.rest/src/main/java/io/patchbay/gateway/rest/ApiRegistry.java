@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.contract.Catalog;
 import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.http.LoginEndpoints;
 import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
@@ -53,6 +54,7 @@ final class ApiRegistry {
     private volatile Map<String, CompileResult> compiled = Map.of();
     private volatile ApiRouteTable routeTable = new ApiRouteTable();
     private volatile Map<String, String> errors = Map.of();
+    private volatile @Nullable Catalog catalog;
 
     /**
      * @param api the compiled API, or {@code null} if compilation failed
@@ -83,6 +85,16 @@ final class ApiRegistry {
 
     ApiFileSecrets fileSecrets() {
         return fileSecrets;
+    }
+
+    /** Returns the source of types for OpenAPI documents, or {@code null} if there is none. */
+    @Nullable Catalog catalog() {
+        return catalog;
+    }
+
+    /** Sets the catalog for the next {@link #refresh}. */
+    void setCatalog(@Nullable Catalog current) {
+        catalog = current;
     }
 
     ApiRouteTable routeTable() {
@@ -196,7 +208,7 @@ final class ApiRegistry {
     }
 
     private ApiRouteTableBuilder addRoutes(Collection<CompileResult> results) {
-        var routes = new ApiRouteTableBuilder(services, loginProviders.get());
+        var routes = new ApiRouteTableBuilder(services, loginProviders.get(), catalog);
         for (CompileResult result : results) {
             if (result.api != null) {
                 routes.add(result.api);

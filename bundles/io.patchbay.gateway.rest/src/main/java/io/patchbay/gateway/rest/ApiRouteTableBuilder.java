@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import io.patchbay.api.contract.Catalog;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.LoginEndpoints;
@@ -19,6 +20,7 @@ import io.patchbay.support.http.CorsPolicy;
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.plugin.PluginGuard;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,13 +42,17 @@ final class ApiRouteTableBuilder {
 
     private final GatewayExchange.Services services;
     private final Collection<LoginEndpoints> loginProviders;
+    private final @Nullable Catalog catalog;
     private final ApiRouteTable table = new ApiRouteTable();
     private final Map<String, String> errors = new HashMap<>();
 
     ApiRouteTableBuilder(
-            GatewayExchange.Services services, Collection<LoginEndpoints> loginProviders) {
+            GatewayExchange.Services services,
+            Collection<LoginEndpoints> loginProviders,
+            @Nullable Catalog catalog) {
         this.services = services;
         this.loginProviders = loginProviders;
+        this.catalog = catalog;
     }
 
     ApiRouteTable table() {
@@ -80,7 +86,11 @@ final class ApiRouteTableBuilder {
                 }
             }
             securitySchemes.forEach(security -> addLogin(api, version, security));
-            byte[] document = Json.write(new OpenApiExporter(api, version, false).document());
+            byte[] document =
+                    Json.write(
+                            new OpenApiExporter(api, version, false)
+                                    .withContracts(catalog)
+                                    .document());
             HttpResponse response = HttpResponse.of(200, "application/json", document);
             addIfAbsent(api, version, "/openapi.json", request -> completedStage(response));
         }

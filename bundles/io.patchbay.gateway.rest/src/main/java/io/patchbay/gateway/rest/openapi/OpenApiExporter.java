@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest.openapi;
 
+import io.patchbay.api.contract.Catalog;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiResource;
@@ -17,9 +18,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -28,6 +31,7 @@ import java.util.regex.Pattern;
  */
 public final class OpenApiExporter {
     private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9]+");
+    private static final Pattern UNSAFE_IN_NAME = Pattern.compile("[^A-Za-z0-9._]");
     private static final String REFERENCE = "$ref";
     private static final String COMPONENTS = "#/components/schemas/";
 
@@ -42,6 +46,7 @@ public final class OpenApiExporter {
     private final ApiVersion version;
     private final boolean includeExtensions;
     private final Map<String, Object> schemas = new TreeMap<>(Map.of("Problem", PROBLEM_SCHEMA));
+    private @Nullable Catalog catalog;
 
     /**
      * @param includeExtensions whether to include the {@code x-wamp-*} extensions, which must not
@@ -51,6 +56,12 @@ public final class OpenApiExporter {
         this.api = api;
         this.version = version;
         this.includeExtensions = includeExtensions;
+    }
+
+    /** Takes the types that the specification lacks from a catalog, if there is one. */
+    public OpenApiExporter withContracts(@Nullable Catalog contracts) {
+        catalog = contracts;
+        return this;
     }
 
     public Map<String, Object> document() {
@@ -148,6 +159,12 @@ public final class OpenApiExporter {
         }
         String description =
                 text(operation.info().get("description"), text(resource.get("description"), ""));
+        Optional<ContractTypes> contract =
+                Optional.ofNullable(catalog)
+                        .flatMap(contracts -> ContractTypes.of(operation, contracts, this::embed));
+        if (description.isEmpty()) {
+            description = contract.map(ContractTypes::description).orElse("");
+        }
         if (!description.isEmpty()) {
             definition.put("description", description);
         }
@@ -172,14 +189,17 @@ public final class OpenApiExporter {
             definition.put("parameters", parameters);
         }
         if (operation.expectsBody()) {
-            Object schema = schema(id, operation.requestSchema());
+            Object schema =
+                    contract.filter(unused -> operation.requestSchema().equals(Map.of()))
+                            .map(ContractTypes::request)
+                            .orElseGet(() -> schema(id, operation.requestSchema()));
             var body = new LinkedHashMap<>(content(operation.requestPolicy().accepts(), schema));
             if (Boolean.TRUE.equals(operation.source().get("body_required"))) {
                 body.put("required", true);
             }
             definition.put("requestBody", body);
         }
-        definition.put("responses", responses(operation));
+        definition.put("responses", responses(operation, contract));
         SecurityScheme security = operation.requestPolicy().security();
         if (security.isRequired()) {
             definition.put(
@@ -212,6 +232,25 @@ public final class OpenApiExporter {
         }
         schemas.put(id, rebased);
         return Map.of(REFERENCE, location);
+    }
+
+    /**
+     * See {@link ContractTypes.Embedder}. The root becomes a component if the part refers to it.
+     */
+    private Object embed(String name, Map<String, Object> root, Map<?, ?> part) {
+        String component = UNSAFE_IN_NAME.matcher(name).replaceAll(OpenApiExporter::escape);
+        UnaryOperator<String> rebase = reference -> COMPONENTS + component + reference.substring(1);
+        var inline = new LinkedHashMap<Object, Object>(part);
+        inline.keySet().removeAll(Set.of("$defs", "$schema"));
+        Object rebased = Objects.requireNonNull(rewriteReferences(inline, rebase));
+        if (!rebased.equals(inline)) {
+            schemas.put(component, rewriteReferences(root, rebase));
+        }
+        return rebased;
+    }
+
+    private static String escape(MatchResult character) {
+        return "-" + Integer.toHexString(character.group().codePointAt(0)) + "-";
     }
 
     private static String namedSchemaLocation(String reference) {
@@ -263,7 +302,8 @@ public final class OpenApiExporter {
         return Map.of("content", content);
     }
 
-    private static Map<String, Object> responses(ApiOperation operation) {
+    private static Map<String, Object> responses(
+            ApiOperation operation, Optional<ContractTypes> contract) {
         List<String> types =
                 operation.hasResponseTemplate()
                         ? operation.requestPolicy().provides()
@@ -272,7 +312,7 @@ public final class OpenApiExporter {
         var success = new LinkedHashMap<String, Object>();
         success.put("description", "Success");
         if (!status.equals("204")) {
-            success.putAll(content(types, Map.of()));
+            success.putAll(content(types, contract.map(ContractTypes::response).orElse(Map.of())));
         }
         var errorContent = new LinkedHashMap<String, Object>();
         if (operation.onError().isPresent() || !operation.hasResponseTemplate()) {
