@@ -17,7 +17,7 @@ globalThis.driver = {
   },
 
   control(label) {
-    const control = this.find('label', label)?.control ?? this.find('input', label);
+    const control = this.find('label', label)?.control ?? this.find('input, select', label);
     return control?.matches(':enabled') ? control : undefined;
   },
 

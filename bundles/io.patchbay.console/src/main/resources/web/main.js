@@ -15,6 +15,7 @@ import { auditPage } from './pages/audit.js';
 import { bridgesPage } from './pages/bridges.js';
 import { bundlesPage, featuresPage } from './pages/bundles.js';
 import { clusterPage } from './pages/cluster.js';
+import { contractsPage } from './pages/contracts.js';
 import { failuresPage } from './pages/failures.js';
 import { grantsPage, sourcesPage } from './pages/grants.js';
 import { historyPage } from './pages/history.js';
@@ -40,7 +41,7 @@ const POLL_INTERVAL_MS = 2000;
 
 const SECTIONS = {
   Monitoring: [overviewPage, trafficPage, topSessionsPage, topUrisPage, failuresPage, tracePage, clusterPage],
-  Routing: [sessionsPage, registrationsPage, subscriptionsPage, historyPage, playgroundPage],
+  Routing: [sessionsPage, registrationsPage, subscriptionsPage, historyPage, contractsPage, playgroundPage],
   'Access control': [realmsPage, usersPage, groupsPage, grantsPage, sourcesPage, permissionsPage],
   Integration: [apisPage, bridgesPage, relaysPage],
   System: [bundlesPage, featuresPage, logLevelsPage, auditPage],

@@ -1,6 +1,7 @@
 // A WAMP client. Its session and log are kept while the user visits other pages.
 
 import { loginEvents } from '../core/api.js';
+import { contractKey, contractsOf, sampleRequest } from '../core/contracts.js';
 import { duration, sentence, time } from '../core/format.js';
 import { realms } from '../core/realms.js';
 import { link } from '../core/router.js';
@@ -158,9 +159,9 @@ function sessionView({ session, realm, handles }) {
       </ul>` : nothing}`;
 }
 
-function requestForm({ action, uri, match }) {
+function requestForm({ action, uri, match, args = '', kwargs = '' }) {
   const hasPayload = (input) => ['call', 'publish'].includes(input.action);
-  return new Form([
+  const form = new Form([
     { name: 'action', label: 'Action', type: 'tabs', options: Object.keys(ACTIONS),
       value: Object.hasOwn(ACTIONS, action) ? action : 'call' },
     { name: 'uri', label: 'Procedure or topic', value: uri, placeholder: 'com.example.add', isRequired: true },
@@ -169,6 +170,25 @@ function requestForm({ action, uri, match }) {
     { name: 'args', label: 'Arguments', type: 'json', rows: 2, placeholder: '[1, 2]', when: hasPayload },
     { name: 'kwargs', label: 'Keyword arguments', type: 'json', rows: 2, placeholder: '{"name": "Ann"}', when: hasPayload },
   ], (values) => run(values.action, values));
+  Object.assign(form.input, { args, kwargs });
+  return form;
+}
+
+/** Fills the request from a contract. It is absent if the catalog is empty or cannot be read. */
+function contractPicker(contracts, request) {
+  const choices = contracts.data?.filter(({ kind }) => kind !== 'error') ?? [];
+  const fill = ({ target }) => {
+    const contract = choices[target.selectedIndex - 1];
+    if (contract) {
+      Object.assign(request.input, sampleRequest(contract));
+      update();
+    }
+  };
+  return choices.length === 0 ? nothing : html`
+    <select class="form-select form-select-sm" aria-label="Fill from a contract" @input=${fill}>
+      <option>Fill from a contract</option>
+      ${choices.map((contract) => html`<option>${contractKey(contract)}</option>`)}
+    </select>`;
 }
 
 function logView() {
@@ -197,8 +217,10 @@ export const playgroundPage = {
   open(params) {
     const login = loginForm(params.realm);
     const request = requestForm(params);
+    const contracts = contractsOf(params.realm);
     const submitLabel = () => (request.input.action === 'register' ? 'Register an echo' : sentence(request.input.action));
     return {
+      resources: [contracts],
       view: () => html`
         ${connection && connection.realm !== params.realm
           ? alert(`The playground is still in ${connection.realm}. Leave it to join ${params.realm}.`, 'warning')
@@ -208,7 +230,8 @@ export const playgroundPage = {
             ${card('Session', connection
               ? sessionView(connection)
               : html`<div class="card-body">${login.view(`Join ${params.realm}`)}</div>`)}
-            ${card('Request', html`<fieldset class="card-body" ?disabled=${!connection}>${request.view(submitLabel())}</fieldset>`)}
+            ${card('Request', html`<fieldset class="card-body" ?disabled=${!connection}>${request.view(submitLabel())}</fieldset>`,
+              contractPicker(contracts, request))}
           </div>
           ${card('Activity', logView(), iconButton('Clear the activity', 'eraser', clearLog))}
         </div>`,

@@ -196,6 +196,28 @@ class ConsoleIT {
     }
 
     @Test
+    void browsesContractsAndFillsPlayground() throws IOException {
+        String document =
+                Files.readString(Path.of("../../distribution/docs/examples/contracts/todo.json"));
+        browser.evaluate("location.hash = '#/contracts?realm=realm1'");
+        user.sees("No contracts")
+                .click("Load document")
+                .fill("Definition", document)
+                .submit("Save");
+        user.sees("todo.add Adds an item and returns it.").checkAccessibility();
+        user.click("Show todo.add").sees("todo.error.full").checkAccessibility().click("Close");
+
+        user.click("Try todo.add")
+                .await("document.querySelector('[name=kwargs]')?.value.includes('Buy milk')");
+        user.fill("Fill from a contract", "topic todo.user..changed (wildcard)");
+        user.await("document.querySelector('[name=kwargs]').value.includes('done')")
+                .checkAccessibility();
+
+        user.visit("Contracts").click("Delete the document of todo.add").submit("Delete document");
+        user.sees("No contracts");
+    }
+
+    @Test
     void installsFeatureAndShowsWhyBundleWasRejected() throws IOException {
         user.visit("Features")
                 .click("Install mqtt")
