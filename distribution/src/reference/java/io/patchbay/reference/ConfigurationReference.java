@@ -13,6 +13,7 @@ import com.sun.source.tree.CompilationUnitTree;
 import io.patchbay.api.config.SettingKey;
 import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.config.SettingsFile;
+import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.launcher.InstanceConfiguration;
 
 import java.io.IOException;
@@ -34,6 +35,18 @@ public final class ConfigurationReference {
     private static final Path ETC = Path.of("../distribution/src/main/etc");
     private static final Pattern VARIABLE =
             Pattern.compile("(?m)^([\\w.]+) = \\$\\[env:(\\w+);default=(.*)]$");
+
+    /** The records of the connectors, relative to the bridge's package, which are also the IDs. */
+    private static final List<String> CONNECTOR_RECORDS =
+            List.of(
+                    "webhook.WebhookSettings",
+                    "webhook.WebhookSettings$SinkOptions",
+                    "kafka.KafkaLinkSettings",
+                    "kafka.SinkOptions",
+                    "kafka.SourceOptions",
+                    "mqtt.MqttLinkSettings",
+                    "mqtt.SinkOptions",
+                    "mqtt.SourceOptions");
 
     private ConfigurationReference() {}
 
@@ -65,6 +78,13 @@ public final class ConfigurationReference {
         http.removeAll(common);
         rawSocket.removeAll(common);
         rows.put("listeners", common);
+        for (String name : CONNECTOR_RECORDS) {
+            // Not initialized, because the client libraries are not on the class path.
+            ClassLoader loader = ConfigurationReference.class.getClassLoader();
+            List<String> table = rows(Class.forName("io.patchbay.bridge." + name, false, loader));
+            table.removeAll(rows(ConnectionSettings.class));
+            rows.put(name, table);
+        }
 
         String header = tableHeader("Key", "Default", "Description");
         var entries = new ArrayList<ReferenceEntry>();
@@ -76,11 +96,13 @@ public final class ConfigurationReference {
     private static List<String> rows(Class<?> type) {
         var rows = new ArrayList<String>();
         for (SettingKey key : SettingsBinder.keys(type)) {
+            List<String> choices = List.of(key.setting().choices());
+            String values = choices.isEmpty() ? "" : " One of " + codeList(choices) + ".";
             rows.add(
                     row(
                             code(key.setting().key()),
                             code(key.setting().byDefault()),
-                            key.description()));
+                            key.description() + values));
         }
         return rows;
     }

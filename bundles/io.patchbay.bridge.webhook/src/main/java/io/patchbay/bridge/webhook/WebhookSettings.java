@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
 
 /** The settings of a webhook link. The credentials of the URL are moved to a header. */
 record WebhookSettings(
-        @Setting(key = "url") @Description("Base URL, to which the topic of a mapping is appended.")
+        @Setting(key = "url")
+                @Description(
+                        "Base URL, to which the topic of a mapping is appended. A user and password in it are sent as Basic credentials.")
                 String url,
         @Setting(
                         key = WebhookSettings.METHOD,
