@@ -70,7 +70,10 @@ class KafkaConnectorIT {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "scram-sha-256", "scram-sha-512", "oauthbearer"})
     void authenticatesWithSasl(String mechanism) throws Exception {
-        Map<String, Object> settings = credentials(mechanism, KafkaBroker.PASSWORD);
+        var settings = new HashMap<>(credentials(mechanism, KafkaBroker.PASSWORD));
+        if (mechanism.equals("oauthbearer")) {
+            settings.remove("password");
+        }
 
         assertThat(sendTo(settings, KafkaFixture.createTopic(1))).isEqualTo(SendResult.ACCEPTED);
     }
