@@ -45,6 +45,7 @@ nav:
       - Applications:
           - Contracts: guides/contracts.md
           - Resuming after a disconnect: guides/resuming.md
+          - Testing with a router: guides/testing.md
       - HTTP and REST:
           - HTTP listeners: guides/http.md
           - REST API gateway: guides/gateway.md

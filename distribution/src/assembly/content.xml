@@ -28,6 +28,11 @@
       <outputDirectory>sdk</outputDirectory>
     </fileSet>
     <fileSet>
+      <!-- The configuration of a TestRouter, which must not depend on what operators have made of etc/. -->
+      <directory>${project.build.directory}/etc</directory>
+      <outputDirectory>sdk/etc</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>

@@ -1,6 +1,6 @@
 /**
- * JUnit 5 contract tests and test doubles for plug-ins. A plug-in's test class extends the contract
- * for its kind and inherits the tests.
+ * JUnit 5 contract tests, test doubles and a router for tests. A plug-in's test class extends the
+ * contract for its kind and inherits the tests.
  *
  * <ul>
  *   <li>Connectors: {@link ConnectorContract}, or {@link BidirectionalConnectorContract} if there
@@ -12,6 +12,7 @@
  *       DiagnosticNotation}.
  *   <li>Transports: {@link TransportContract}, with {@link RecordingAcceptor}, {@link
  *       StubSerializer} and {@link HttpTransportClient}.
+ *   <li>Applications and packaged plug-ins: {@link TestRouter}, which runs a real router.
  *   <li>Users of the router's services: {@link ManualLoop} and {@link TestClient}.
  * </ul>
  */

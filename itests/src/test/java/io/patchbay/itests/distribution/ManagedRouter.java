@@ -7,14 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.itests.client.Caller;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A router process with users for management tests. In the master realm, {@code admin} may call
- * everything. In {@code com.acme}, the operator {@code boss} may call everything, {@code limited}
- * everything except {@code bondy.user.*}, and {@code guest} has no grants. Both realms grant
- * anonymous clients {@code wamp.call} on all URIs.
+ * A {@link RouterProcess} with users for management tests. In the master realm, {@code admin} may
+ * call everything. In {@code com.acme}, the operator {@code boss} may call everything, {@code
+ * limited} everything except {@code bondy.user.*}, and {@code guest} has no grants. Both realms
+ * grant anonymous clients {@code wamp.call} on all URIs.
  */
 final class ManagedRouter implements AutoCloseable {
     static final String MASTER = "com.leapsight.bondy";
@@ -62,8 +61,7 @@ final class ManagedRouter implements AutoCloseable {
         for (int i = 0; i < variables.length; i += 2) {
             process.withEnv(variables[i], variables[i + 1]);
         }
-        Files.writeString(process.etc("realms.json"), REALMS);
-        process.start();
+        process.withConfig("realms.json", REALMS).start();
         var router = new ManagedRouter(process);
         eventually().until(router::respondsToPing);
         return router;

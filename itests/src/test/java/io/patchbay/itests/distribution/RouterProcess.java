@@ -5,7 +5,7 @@ import static org.awaitility.pollinterval.IterativePollInterval.iterative;
 
 import io.patchbay.itests.client.PluginJar;
 import io.patchbay.json.Json;
-import io.patchbay.testsupport.RouterLauncher;
+import io.patchbay.testkit.TestRouter;
 
 import org.awaitility.core.ConditionFactory;
 
@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,63 +28,94 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * The built distribution, with the means to change and observe it. The name of its base directory
- * contains spaces and an apostrophe to test shell quoting.
- */
-public final class RouterProcess extends RouterLauncher {
+/** A {@link TestRouter} for the build under test, with further means to change and observe it. */
+public final class RouterProcess extends TestRouter {
     private static final Duration FIRST_POLL = Duration.ofMillis(20);
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(200);
     private static final Pattern BRIDGE_LINK = Pattern.compile("Link \\S+ is open \\(");
 
+    private List<String> commandPrefix = List.of();
     private int logMark;
 
-    private RouterProcess(Path home, Path folder, String options) throws IOException {
-        super(home, folder.resolve("an operator's folder"), folder.resolve("output.txt"));
-        setEnv("PATCHBAY_OPTS", options);
-        Files.writeString(etc("patchbay.properties"), "watch.interval = 100ms\n");
+    /** Creates a router in a temporary directory, for {@code @RegisterExtension}. */
+    public RouterProcess(String... jvmOptions) {
+        withHome(distribution());
+        withJvmOptions(jvmOptions);
+        withConfig("patchbay.properties", "watch.interval = 100ms\n");
     }
 
-    /**
-     * Copies {@code etc/} and {@code deploy/} to a new base directory without starting the router.
-     */
+    /** Creates a base directory in the folder without starting the router. */
     public static RouterProcess in(Path folder, String... jvmOptions) throws IOException {
-        return new RouterProcess(distribution(), folder, String.join(" ", jvmOptions));
+        return of(distribution(), folder, jvmOptions);
     }
 
     /**
-     * Prepares a base directory for the distribution in {@code home}, which may be another build.
+     * Creates a base directory for the distribution in {@code home}, which may be another build.
+     * Its name contains spaces and an apostrophe to test shell quoting.
      */
-    public static RouterProcess of(Path home, Path folder) throws IOException {
-        return new RouterProcess(home, folder, "");
+    public static RouterProcess of(Path home, Path folder, String... jvmOptions)
+            throws IOException {
+        var router = new RouterProcess(jvmOptions);
+        router.withHome(home).withBase(folder.resolve("an operator's folder")).base();
+        return router;
     }
 
-    /** Sets an environment variable. */
+    private static Path distribution() {
+        return Path.of(System.getProperty("patchbay.distribution"));
+    }
+
+    @Override
     public RouterProcess withEnv(String variable, String value) {
-        setEnv(variable, value);
+        super.withEnv(variable, value);
+        return this;
+    }
+
+    @Override
+    public RouterProcess withFeature(String feature, boolean enabled) {
+        super.withFeature(feature, enabled);
         return this;
     }
 
     /** Sets a wrapper command to which the router's command line is appended. */
     public RouterProcess withCommandPrefix(String... command) {
-        setCommandPrefix(List.of(command));
+        commandPrefix = List.of(command);
         return this;
     }
 
-    /** Starts the router and waits until it is ready. */
+    @Override
+    public ProcessBuilder script(String... arguments) {
+        ProcessBuilder script = super.script(arguments);
+        script.command().addAll(0, commandPrefix);
+        return script;
+    }
+
+    @Override
     public RouterProcess start() throws IOException {
-        return startUntil(READY);
+        logMark = 0;
+        super.start();
+        return this;
     }
 
     /** Starts the router and waits until it logs that it is not ready. */
     public RouterProcess startExpectingNotReady() throws IOException {
-        return startUntil(" is not ready: ");
+        logMark = 0;
+        launch(() -> log().contains(" is not ready: "));
+        return this;
     }
 
-    private RouterProcess startUntil(String logText) throws IOException {
-        logMark = 0;
-        launch(logText);
-        return this;
+    /** Simulates an upgrade: the next start uses the build under test. */
+    public void upgrade() throws IOException {
+        upgradeTo(distribution());
+    }
+
+    /** Makes the next start use another distribution, without the jars of the previous one. */
+    public void upgradeTo(Path home) throws IOException {
+        withHome(home);
+        try (Stream<Path> jars = Files.list(base().resolve("deploy"))) {
+            for (Path jar : jars.toList()) {
+                Files.delete(jar);
+            }
+        }
     }
 
     /** Returns the path of a plug-in's jar in {@code deploy/}. */
@@ -96,13 +126,6 @@ public final class RouterProcess extends RouterLauncher {
     /** Returns the path of a bundle's original jar in the distribution. */
     public Path shipped(String bundle) throws IOException {
         return PluginJar.shipped(home(), bundle);
-    }
-
-    /** Enables or disables a feature that {@code features.properties} does not set yet. */
-    public RouterProcess withFeature(String feature, boolean enabled) throws IOException {
-        String line = feature + " = " + enabled + "\n";
-        Files.writeString(etc("features.properties"), line, StandardOpenOption.APPEND);
-        return this;
     }
 
     /** Runs a bundle from {@code deploy/} instead of its feature, so that it can be undeployed. */

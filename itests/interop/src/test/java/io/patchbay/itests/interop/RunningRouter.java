@@ -1,6 +1,6 @@
 package io.patchbay.itests.interop;
 
-import io.patchbay.testsupport.RouterLauncher;
+import io.patchbay.testkit.TestRouter;
 import io.patchbay.testsupport.TestCertificate;
 
 import java.io.IOException;
@@ -14,11 +14,11 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * The built distribution, started by its script in a separate base directory, with all transports
- * (including TLS) on ephemeral ports. It has the realms {@code realm1}, {@link #RESTRICTED_REALM}
- * and those of {@code docs/examples/history} and of the test resource {@code security_config.json}.
+ * A {@link TestRouter} for the build under test, with all transports (including TLS) on ephemeral
+ * ports. It has the realms {@code realm1}, {@link #RESTRICTED_REALM} and those of {@code
+ * docs/examples/history} and of the test resource {@code security_config.json}.
  */
-final class RunningRouter extends RouterLauncher {
+final class RunningRouter extends TestRouter {
     /** A realm that only allows subscribing and calling under {@code com.example.}. */
     static final String RESTRICTED_REALM = "guarded";
 
@@ -27,11 +27,11 @@ final class RunningRouter extends RouterLauncher {
 
     private RunningRouter(Path base, TestCertificate certificate, Map<String, String> environment)
             throws IOException {
-        super(distribution(), base, base.resolve("console.log"));
+        withHome(Path.of(System.getProperty("patchbay.distribution"))).withBase(base);
         this.certificate = certificate;
         // The path of a Unix domain socket is limited in length.
         this.socket = Files.createTempDirectory("patchbay").resolve("raw.sock");
-        environment.forEach(this::setEnv);
+        environment.forEach(this::withEnv);
         configure();
     }
 
@@ -45,7 +45,7 @@ final class RunningRouter extends RouterLauncher {
             Path base, TestCertificate certificate, Map<String, String> environment) {
         try {
             var router = new RunningRouter(base, certificate, environment);
-            router.launch(READY);
+            router.start();
             return router;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -54,8 +54,8 @@ final class RunningRouter extends RouterLauncher {
 
     /** Starts the router again after it has exited. Its listeners get new ports. */
     void restart(Map<String, String> environment) throws IOException {
-        environment.forEach(this::setEnv);
-        launch(READY);
+        environment.forEach(this::withEnv);
+        start();
     }
 
     /** Replaces a shipped bundle with a copy that has another version. */
@@ -80,7 +80,7 @@ final class RunningRouter extends RouterLauncher {
     }
 
     private void configure() throws IOException {
-        Files.writeString(etc("features.properties"), "ubjson = true\n");
+        withFeature("ubjson", true);
         Files.writeString(etc("realms.json"), realms(etc("realms.json")));
         write("io.patchbay.http-tls", "host = 127.0.0.1\nport = 0\n" + certificate.settings());
         Files.delete(etc("io.patchbay.transport.websocket.cfg"));
