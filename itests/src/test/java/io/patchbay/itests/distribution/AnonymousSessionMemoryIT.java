@@ -8,15 +8,13 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
 
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,20 +23,13 @@ import java.util.Map;
 class AnonymousSessionMemoryIT {
     private static final int MESSAGE_BYTES = 16_000_000;
 
-    @TempDir private static Path folder;
+    @RegisterExtension private static final RouterProcess router = new RouterProcess("-Xmx256m");
 
-    private static RouterProcess router;
     private static int port;
 
     @BeforeAll
     static void start() throws IOException {
-        router = RouterProcess.in(folder, "-Xmx256m").start();
         port = router.port("rawsocket-default");
-    }
-
-    @AfterAll
-    static void stop() {
-        router.close();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.patchbay.itests.distribution;
 import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,17 +29,10 @@ class ConfigurationIT {
     void exitsAtStartup(String component, String error) throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(router.etc("io.patchbay." + component + ".cfg"), "typo = 1");
-            Path output = folder.resolve("console.txt");
 
-            Process process = router.script("run").redirectOutput(output.toFile()).start();
-            try {
-                eventually().until(() -> !process.isAlive());
-            } finally {
-                process.destroyForcibly();
-            }
-
-            assertThat(process.exitValue()).isEqualTo(1);
-            assertThat(output).content().containsPattern("failed to start: .*" + error);
+            assertThatThrownBy(router::start)
+                    .hasMessageContaining("exited with code 1\n")
+                    .hasMessageFindingMatch("failed to start: [^\n]*" + error);
         }
     }
 

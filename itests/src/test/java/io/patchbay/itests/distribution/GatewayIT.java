@@ -16,7 +16,7 @@ import io.swagger.v3.parser.core.models.SwaggerParseResult;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -111,9 +111,10 @@ class GatewayIT {
                         "on_result": {"body": "{{action.result.args |> head}}"}}}}}}}}
             """;
 
-    @TempDir private static Path folder;
+    @RegisterExtension
+    private static final RouterProcess router =
+            new RouterProcess().withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
 
-    private static RouterProcess router;
     private static AdminClient admin;
     private static WorkshopService workshop;
     private static HttpServer upstream;
@@ -124,7 +125,6 @@ class GatewayIT {
 
     @BeforeAll
     static void start() throws Exception {
-        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start();
         admin = AdminClient.of(router);
         RouterProcess.eventually().until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
         workshop = WorkshopService.open(router.port("rawsocket-default"), "realm1");
@@ -368,9 +368,6 @@ class GatewayIT {
         }
         if (workshop != null) {
             workshop.close();
-        }
-        if (router != null) {
-            router.close();
         }
     }
 

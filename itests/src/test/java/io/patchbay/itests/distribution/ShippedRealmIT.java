@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.itests.client.Caller;
 
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,22 +32,15 @@ class ShippedRealmIT {
                     "match",
                     "prefix");
 
-    @TempDir private static Path folder;
-    private static RouterProcess router;
+    @RegisterExtension
+    private static final RouterProcess router =
+            new RouterProcess().withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
+
     private static AdminClient admin;
 
     @BeforeAll
     static void start() throws IOException {
-        router =
-                RouterProcess.in(folder)
-                        .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)
-                        .start();
         admin = AdminClient.of(router);
-    }
-
-    @AfterAll
-    static void stop() {
-        router.close();
     }
 
     @Test

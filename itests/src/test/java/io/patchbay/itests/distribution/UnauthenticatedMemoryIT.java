@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,7 +25,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -53,18 +52,16 @@ class UnauthenticatedMemoryIT {
                 "response": {"on_result": {"body": "{{request.body_length}}"}}}}}}}}
             """;
 
-    @TempDir private static Path folder;
-    private static RouterProcess router;
+    @RegisterExtension
+    private static final RouterProcess router =
+            new RouterProcess("-Xmx96m").withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
+
     private static HttpClient http;
 
     private final List<Socket> sockets = new ArrayList<>();
 
     @BeforeAll
     static void start() throws Exception {
-        router =
-                RouterProcess.in(folder, "-Xmx96m")
-                        .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)
-                        .start();
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         AdminClient admin = AdminClient.of(router);
         RouterProcess.eventually().until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
@@ -79,7 +76,6 @@ class UnauthenticatedMemoryIT {
 
     @AfterAll
     static void stop() {
-        router.close();
         http.close();
     }
 
