@@ -18,7 +18,7 @@
   <repositories>
     <repository>
       <id>patchbay-sdk</id>
-      <url>file://${patchbay.home}/sdk/repository</url>
+      <url>file://PATCHBAY_HOME_URL/sdk/repository</url>
       <releases>
         <checksumPolicy>fail</checksumPolicy>
       </releases>
@@ -105,6 +105,25 @@
             <manifestFile>${project.build.outputDirectory}/META-INF/MANIFEST.MF</manifestFile>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <!-- In "mvn verify", runs the classes named *IT, which deploy the jar in a real router. -->
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <version>3.5.4</version>
+        <configuration>
+          <systemPropertyVariables>
+            <patchbay.home>${patchbay.home}</patchbay.home>
+            <plugin.jar>${project.build.directory}/${project.build.finalName}.jar</plugin.jar>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

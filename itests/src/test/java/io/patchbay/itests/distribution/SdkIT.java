@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,7 +113,7 @@ class SdkIT {
             run(generator);
         }
         Files.writeString(folder.resolve("pom.xml"), AGGREGATOR);
-        buildLog = run(mavenPackage());
+        buildLog = run(maven("package"));
 
         String spool = Files.createDirectory(folder.resolve("spool")).toString();
         Files.writeString(
@@ -128,7 +129,7 @@ class SdkIT {
                                 "\"history\": [{\"uri\": \"" + CHAT + "\"}], \"grants\"");
         Files.writeString(
                 router.etc("realms.json"), "[" + readmeJson("auth") + "," + realms.substring(1));
-        router.start();
+        router.withPlugin(jar("service")).start();
     }
 
     @AfterAll
@@ -136,19 +137,20 @@ class SdkIT {
         router.close();
     }
 
-    private static ProcessBuilder mavenPackage() {
+    private static ProcessBuilder maven(String... arguments) {
         var maven =
                 new ProcessBuilder(
                         System.getProperty("sdk.maven.home") + "/bin/mvn",
                         "-B",
-                        "-Dmaven.repo.local=" + System.getProperty("sdk.maven.repository"),
-                        "package");
+                        "-Dmaven.repo.local=" + System.getProperty("sdk.maven.repository"));
+        maven.command().addAll(List.of(arguments));
         String settings = System.getProperty("sdk.maven.settings", "");
         if (Files.isRegularFile(Path.of(settings))) {
             maven.command().addAll(List.of("--settings", settings));
         }
         maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
         maven.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+        maven.environment().put("PATCHBAY_HOME", HOME.toString());
         maven.environment().remove("MAVEN_BASEDIR");
         return maven;
     }
@@ -167,19 +169,27 @@ class SdkIT {
     }
 
     private static String readmeJson(String kind) throws IOException {
-        String readme = Files.readString(folder.resolve(NAMES.get(kind)).resolve("README.md"));
-        var block = Pattern.compile("```json\n(.*?)```", Pattern.DOTALL).matcher(readme);
-        assertThat(block.find()).isTrue();
+        return codeBlock(folder.resolve(NAMES.get(kind)).resolve("README.md"), "json");
+    }
+
+    private static String codeBlock(Path page, String language) throws IOException {
+        var block =
+                Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                        .matcher(Files.readString(page));
+        assertThat(block.find()).as("%s block in %s", language, page).isTrue();
         return block.group(1);
     }
 
-    /** Copies a plug-in's jar to {@code deploy/} and returns the original. */
-    private static Path deploy(String kind) throws IOException {
+    private static Path jar(String kind) {
         String name = NAMES.get(kind);
-        String bundle = "com.example." + kind + "." + name.replace("-", "") + "-1.0.0";
-        Path jar = folder.resolve(name).resolve("target").resolve(bundle + ".jar");
-        Files.copy(jar, router.deployed(bundle));
-        return jar;
+        String file = "com.example." + kind + "." + name.replace("-", "") + "-1.0.0.jar";
+        return folder.resolve(name).resolve("target").resolve(file);
+    }
+
+    /** Copies a plug-in's jar to {@code deploy/} and returns the original. */
+    private static Path deploy(String kind) {
+        router.withPlugin(jar(kind));
+        return jar(kind);
     }
 
     private static Client join() throws IOException {
@@ -199,6 +209,35 @@ class SdkIT {
         }
         // Maven's own JVM may print warnings without the brackets.
         assertThat(buildLog).doesNotContain("[WARNING]");
+    }
+
+    /** Extended, because each project starts a router. The default run only compiles the tests. */
+    @Test
+    @Tag("extended")
+    void projectsTestTheirJarsInRouter() throws Exception {
+        String log = run(maven("verify", "-Dtest=None", "-Dsurefire.failIfNoSpecifiedTests=false"));
+
+        assertThat(log.lines().filter(line -> line.matches(".*Tests run: [1-9].* in .*IT")))
+                .hasSize(NAMES.size());
+    }
+
+    @Test
+    @Tag("extended")
+    void applicationProjectOfGuideStartsRouter() throws Exception {
+        Path guide = Path.of("../distribution/docs/guides/testing.md");
+        Path project = folder.resolve("shop");
+        Path sources = Files.createDirectories(project.resolve("src/test/java"));
+        Path resources = Files.createDirectories(project.resolve("src/test/resources"));
+        String version =
+                HOME.resolve("sdk/repository/io/patchbay/io.patchbay.testkit").toFile().list()[0];
+        Files.writeString(
+                project.resolve("pom.xml"),
+                codeBlock(guide, "xml").replace("SDK_VERSION", version));
+        Files.writeString(sources.resolve("ShopTest.java"), codeBlock(guide, "java"));
+        Files.writeString(resources.resolve("realms.json"), "[" + readmeJson("auth") + "]");
+
+        assertThat(run(maven("--file", "shop", "test")))
+                .containsPattern("Tests run: 1.* in ShopTest");
     }
 
     @Test
@@ -376,7 +415,6 @@ class SdkIT {
     @Test
     void serviceAnswersCalls() throws Exception {
         String procedure = "com.example.service.greeter.greet";
-        deploy("service");
         try (Client caller = join()) {
             eventually()
                     .untilAsserted(

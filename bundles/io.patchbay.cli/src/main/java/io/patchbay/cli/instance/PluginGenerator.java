@@ -66,7 +66,7 @@ public final class PluginGenerator {
         String name = invocation.get(PLUGIN_NAME);
         Path parent = Path.of("").toAbsolutePath();
         generate(invocation.get(KIND), name, invocation.environment().home(), parent);
-        String next = "Build it with \"mvn package\"; its README.md has the next steps.";
+        String next = "Build and test it with \"mvn verify\"; its README.md has the next steps.";
         invocation.terminal().println("Created " + parent.resolve(name) + ". " + next);
     }
 
@@ -105,15 +105,16 @@ public final class PluginGenerator {
                                         word.substring(0, 1).toUpperCase(Locale.ROOT)
                                                 + word.substring(1))
                         .collect(joining());
-        // The path becomes part of a URL in an XML file.
-        String homePath =
-                home.toString().replace("%", "%25").replace("&", "&amp;").replace("<", "&lt;");
+        String homePath = home.toString().replace("&", "&amp;").replace("<", "&lt;");
+        // Maven cannot escape a property for use in a URL.
+        String homeUrl = homePath.contains("%") ? homePath.replace("%", "%25") : "${patchbay.home}";
         Map<String, String> values =
                 Map.of(
                         "plugin-name", name,
                         "plugin_package", packageName,
                         "PluginName", className,
-                        "PATCHBAY_HOME_PATH", homePath);
+                        "PATCHBAY_HOME_PATH", homePath,
+                        "PATCHBAY_HOME_URL", homeUrl);
         for (String template : List.of("common", kind)) {
             Path root = home.resolve("sdk/templates").resolve(template);
             try (Stream<Path> files = Files.walk(root)) {

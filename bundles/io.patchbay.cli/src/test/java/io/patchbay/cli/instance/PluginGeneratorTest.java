@@ -76,6 +76,18 @@ class PluginGeneratorTest {
     }
 
     @Test
+    void escapesPercentSignOfHomeOnlyInUrl() throws IOException {
+        Path home =
+                Files.createSymbolicLink(directory.resolve("a%2Fb"), SOURCE_ROOT.toAbsolutePath());
+
+        PluginGenerator.generate("auth", "keys", home, directory);
+
+        assertThat(directory.resolve("keys/pom.xml"))
+                .content()
+                .contains("a%2Fb</patchbay.home>", "a%252Fb/sdk/repository");
+    }
+
+    @Test
     void leavesExistingDirectoryUnchanged() throws IOException {
         Path existing = Files.createDirectory(directory.resolve("nats"));
 
