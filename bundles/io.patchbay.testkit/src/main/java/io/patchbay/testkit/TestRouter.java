@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -203,7 +203,10 @@ public class TestRouter
 
     /** Names the absolute path in an error, because build tools differ in their directories. */
     private static byte[] read(Path source) throws IOException {
-        return Files.readAllBytes(source.toAbsolutePath());
+        if (!Files.isRegularFile(source)) {
+            throw new NoSuchFileException(source.toAbsolutePath() + " is not a file");
+        }
+        return Files.readAllBytes(source);
     }
 
     /** Replaces a file in one step, so that a running router never reads a part of it. */
@@ -257,9 +260,9 @@ public class TestRouter
     }
 
     /**
-     * Starts the router and waits until it is ready. After {@link #kill} or {@link #terminate}, it
-     * starts with the same files and data, and with new ports. A failed start releases the process
-     * and the temporary directory.
+     * Starts the router and waits until it is ready and its plug-ins run. After {@link #kill} or
+     * {@link #terminate}, it starts with the same files and data, and with new ports. A failed
+     * start releases the process and the temporary directory.
      *
      * @throws AssertionError with the router's log, if the router exits, is not ready in time, or
      *     does not run a jar of {@link #withPlugin}
@@ -273,13 +276,7 @@ public class TestRouter
             // The endpoints are also written once all bundles have started, but the router is not
             // ready. That can be due to a rejected plug-in, which should not cost the timeout.
             launch(() -> Files.exists(data(READY_FILE)) || Files.exists(data(ENDPOINTS_FILE)));
-            if (!plugins.isEmpty() && !Files.exists(data(READY_FILE))) {
-                listBundles().ifPresent(this::requirePlugins);
-            }
-            awaitStartup(() -> Files.exists(data(READY_FILE)));
-            if (!plugins.isEmpty()) {
-                requirePlugins(run("bundle", "list"));
-            }
+            awaitStartup(this::isReadyWithPlugins);
             return this;
         } catch (IOException | RuntimeException | AssertionError e) {
             release();
@@ -313,14 +310,34 @@ public class TestRouter
         }
     }
 
-    /** Returns nothing if the admin API of a starting router does not answer. */
-    private Optional<String> listBundles() throws IOException {
-        CommandResult result = execute("bundle", "list");
-        return result.exitCode() == 0 ? Optional.of(result.output()) : Optional.empty();
+    /** The router does not wait for a slow plug-in before it becomes ready. */
+    private boolean isReadyWithPlugins() {
+        boolean isReady = Files.exists(data(READY_FILE));
+        if (plugins.isEmpty()) {
+            return isReady;
+        }
+        try {
+            CommandResult bundles = execute("bundle", "list");
+            if (bundles.exitCode() == 0) {
+                return havePluginsStarted(bundles.output()) && isReady;
+            }
+            // The admin API of a router that is not ready may not be listening yet.
+            if (isReady) {
+                throw failure("Cannot check the plug-ins: " + bundles.errors().strip());
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** Checks the lines of {@code bundle list}: name, version, state, source and reason. */
-    private void requirePlugins(String bundles) {
+    /**
+     * Checks the lines of {@code bundle list}: name, version, state, source and reason.
+     *
+     * @throws AssertionError if a plug-in will not start
+     */
+    private boolean havePluginsStarted(String bundles) {
+        boolean haveStarted = true;
         for (String plugin : plugins) {
             List<String> row =
                     bundles.lines()
@@ -328,11 +345,16 @@ public class TestRouter
                             .filter(cells -> cells.size() > 4 && cells.get(3).equals(plugin))
                             .findFirst()
                             .orElseThrow(() -> failure("The router has ignored " + plugin));
-            // A waiting plug-in runs, but one of its components lacks a service.
-            if (!row.get(2).matches("active|waiting")) {
-                throw failure("Plug-in %s is %s: %s".formatted(plugin, row.get(2), row.get(4)));
+            String state = row.get(2);
+            switch (state) {
+                // A waiting plug-in runs, but one of its components lacks a service.
+                case "active", "waiting" -> {}
+                case "deploying" -> haveStarted = false;
+                default ->
+                        throw failure("Plug-in %s is %s: %s".formatted(plugin, state, row.get(4)));
             }
         }
+        return haveStarted;
     }
 
     private AssertionError failure(String message) {

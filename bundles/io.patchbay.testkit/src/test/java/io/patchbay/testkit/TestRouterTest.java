@@ -25,6 +25,8 @@ class TestRouterTest {
             """
             #!/bin/sh
             if [ "$1" = bundle ]; then
+                # The plug-in is still starting at the first request.
+                mkdir "$PATCHBAY_BASE/asked" 2>/dev/null && STATE=deploying
                 printf 'acme\\t1.0.0\\t%s\\tdeploy/acme.jar\\tthe reason\\n' "$STATE"
                 exit
             fi
@@ -157,6 +159,13 @@ class TestRouterTest {
             assertThatThrownBy(router::start)
                     .hasMessageContaining("deploy/acme.jar is rejected: the reason");
             assertThat(router.isRunning()).isFalse();
+        }
+    }
+
+    @Test
+    void waitsForPluginThatStartsAfterRouterIsReady() throws IOException {
+        try (TestRouter router = router().withPlugin(home.resolve("acme.jar"))) {
+            assertThat(router.withEnv("STATE", "active").start().isRunning()).isTrue();
         }
     }
 
