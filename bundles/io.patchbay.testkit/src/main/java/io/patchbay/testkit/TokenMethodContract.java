@@ -1,14 +1,11 @@
 package io.patchbay.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOptionException;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -35,13 +32,6 @@ public abstract class TokenMethodContract extends AuthMethodContract {
     @Override
     protected AuthResponse respond(Dict challenge) {
         return new AuthResponse(TOKEN, Dict.EMPTY);
-    }
-
-    @Test
-    void rejectsHelloWithoutAuthid() {
-        assertThatThrownBy(() -> begin(user(), Dict.EMPTY))
-                .isInstanceOf(InvalidOptionException.class)
-                .hasMessage("option 'authid' is missing, expected a username");
     }
 
     @ParameterizedTest

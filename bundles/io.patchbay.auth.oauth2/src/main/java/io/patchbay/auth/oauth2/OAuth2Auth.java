@@ -2,6 +2,7 @@ package io.patchbay.auth.oauth2;
 
 import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
+import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.TokenKind;
@@ -18,7 +19,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The {@code oauth2} authentication method, in which the client presents an access token that the
- * realm issued for the user.
+ * realm issued for the user. HELLO needs no {@code authid}, because a client of the authorization
+ * code flow does not know the name of its user.
  */
 @Component(immediate = true)
 @WampAuthMethod(method = OAuth2Auth.NAME)
@@ -27,7 +29,11 @@ public final class OAuth2Auth implements AuthMethod, TokenVerifier {
 
     @Override
     public AuthExchange begin(AuthRequest request) {
-        return PlainSecretExchange.forToken(request, TokenKind.ACCESS_TOKEN, NAME);
+        return new PlainSecretExchange(
+                token ->
+                        request.principal()
+                                .verifyToken(TokenKind.ACCESS_TOKEN, token, NAME)
+                                .thenApply(AuthOutcome::of));
     }
 
     @Override
