@@ -43,6 +43,7 @@ nav:
           - Outbound connections: guides/outbound.md
           - Quotas: guides/quotas.md
       - Applications:
+          - Building an application: guides/applications.md
           - Contracts: guides/contracts.md
           - Resuming after a disconnect: guides/resuming.md
           - Testing with a router: guides/testing.md

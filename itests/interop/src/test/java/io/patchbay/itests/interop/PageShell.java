@@ -27,6 +27,11 @@ import java.util.regex.Pattern;
  * thread-safe.
  */
 final class PageShell implements AutoCloseable {
+    /** A setup in which {@code npm install} links the locked modules of this project. */
+    static final String LINK_NODE_MODULES =
+            "npm() { [ \"$*\" = install ] && ln -s '%s' node_modules; }\n"
+                    .formatted(Path.of("node_modules").toAbsolutePath());
+
     private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```", Pattern.DOTALL);
     private static final Pattern END = Pattern.compile("\\[end of block, (\\d+) failed]");
 
@@ -142,6 +147,16 @@ final class PageShell implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(25))
                 .pollInSameThread();
+    }
+
+    /** Kills a router that {@code patchbay start} has left running, which is not a job. */
+    static void killRouter(Path base) throws IOException {
+        Path pid = base.resolve("data/patchbay.pid");
+        // A router empties the file when it stops.
+        if (Files.exists(pid) && !Files.readString(pid).isBlank()) {
+            ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+                    .ifPresent(ProcessHandle::destroyForcibly);
+        }
     }
 
     /** Kills the shell and its jobs, and waits until the jobs can no longer write files. */

@@ -134,14 +134,8 @@ class TutorialIT {
     /** Kills the routers that a failure has left running; they are not jobs of the shell. */
     @AfterEach
     void killRouters() throws IOException {
-        for (Path node : List.of(base(), base().resolve("nodes/n2"))) {
-            Path pid = node.resolve("data/patchbay.pid");
-            // A router empties the file when it stops.
-            if (Files.exists(pid) && !Files.readString(pid).isBlank()) {
-                ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
-                        .ifPresent(ProcessHandle::destroyForcibly);
-            }
-        }
+        PageShell.killRouter(base());
+        PageShell.killRouter(base().resolve("nodes/n2"));
     }
 
     private void logIn(Browser browser, String documentedUrl) throws IOException {
@@ -189,12 +183,7 @@ class TutorialIT {
         variables.remove("MAVEN_BASEDIR");
         String page =
                 withFreePorts(Files.readString(PAGE)).replace("~/greenhouse", "'" + base() + "'");
-        String setup =
-                """
-                npm() { [ "$*" = install ] && ln -s '%s' node_modules; }
-                mvn() { %s "$@"; }
-                """
-                        .formatted(Path.of("node_modules").toAbsolutePath(), mavenCommand());
+        String setup = PageShell.LINK_NODE_MODULES + "mvn() { " + mavenCommand() + " \"$@\"; }";
         return new PageShell(page, builder, folder, setup);
     }
 
