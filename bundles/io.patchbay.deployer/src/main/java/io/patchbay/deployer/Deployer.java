@@ -18,6 +18,7 @@ import io.patchbay.deployer.repository.InvalidBundleException;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 
@@ -43,6 +44,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -62,6 +64,9 @@ final class Deployer {
 
     /** How long a plug-in may delay other deployments, startup or shutdown. */
     private static final Duration PLUGIN_GRACE = Duration.ofSeconds(3);
+
+    /** How often the coordinator checks whether a file that holds up an update was corrected. */
+    private static final Duration FILE_POLL_INTERVAL = Duration.ofMillis(250);
 
     /** A planned transaction. At least one of the two bundles is present. */
     private record Change(
@@ -91,6 +96,9 @@ final class Deployer {
 
     /** The last logged reason why a jar does not run, by {@link BundleJar#id}. */
     private final Map<String, String> reported = new HashMap<>();
+
+    /** The errors in configuration files because of which an update was rejected. */
+    private final Set<Problem> updateBlockers = new HashSet<>();
 
     private Set<String> features = Set.of();
     private Set<String> featureBundles = Set.of();
@@ -226,9 +234,12 @@ final class Deployer {
     }
 
     private void coordinate(Consumer<List<BundleStatus>> onChange) {
-        for (wakeUp.acquireUninterruptibly(); !isStopping; wakeUp.acquireUninterruptibly()) {
-            wakeUp.drainPermits();
+        while (!isStopping) {
             try {
+                awaitChange();
+                if (isStopping) {
+                    return;
+                }
                 reconcile();
                 List<BundleStatus> status = status();
                 BundleStatus.report(status, problems);
@@ -239,6 +250,27 @@ final class Deployer {
                 }
             }
         }
+    }
+
+    /** Polls while an update is blocked, because there is no event for a corrected file. */
+    private void awaitChange() throws InterruptedException {
+        while (checkUpdateBlockers()) {
+            if (wakeUp.tryAcquire(FILE_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                wakeUp.drainPermits();
+                return;
+            }
+        }
+        wakeUp.acquire();
+        wakeUp.drainPermits();
+    }
+
+    /** Retries the updates if an error that blocked one is gone. Returns whether any remains. */
+    private synchronized boolean checkUpdateBlockers() {
+        if (updateBlockers.retainAll(RejectedFiles.current().problems())) {
+            repository.retryRejected();
+            wakeUp.release();
+        }
+        return !updateBlockers.isEmpty();
     }
 
     private void reconcile() throws InterruptedException {
@@ -308,6 +340,16 @@ final class Deployer {
             repository.started(jar, null);
             return null;
         }
+        Optional<Problem> blocker =
+                current == null ? Optional.empty() : updateBlocker(current, jar);
+        if (blocker.isPresent()) {
+            String reason =
+                    "the update waits for a valid configuration: " + blocker.get().message();
+            updateBlockers.add(blocker.get());
+            repository.reject(jar, reason, true);
+            reportRejected(jar, reason, null);
+            return plan(name, repository.selected().get(name));
+        }
         try {
             return new Change(name, current, new InstalledBundle(jar, resolver.install(jar)));
         } catch (InvalidBundleException e) {
@@ -315,6 +357,23 @@ final class Deployer {
             reportRejected(jar, e.getMessage(), null);
             return plan(name, repository.selected().get(name));
         }
+    }
+
+    /**
+     * Returns an invalid file with which neither version could start. The update of one of the
+     * router's own services also restarts the components of other bundles, so any file counts.
+     */
+    private Optional<Problem> updateBlocker(InstalledBundle current, BundleJar next) {
+        if (current.jar().hasContentOf(next) || !repository.canFallBackTo(current.jar())) {
+            return Optional.empty();
+        }
+        boolean isRouterService =
+                catalog.startLevel(next.name()).isPresent()
+                        && BundleResolver.isSingleton(current.bundle());
+        RejectedFiles files = RejectedFiles.current();
+        return isRouterService
+                ? files.findAny()
+                : files.find(inspector.configurationPids(current.bundle()));
     }
 
     private ServiceRegistration<Deployment> announce(String name) {

@@ -218,7 +218,8 @@ class DeploymentIT {
         Files.writeString(router.etc(gateway + ".cfg"), "bogus = 1\n");
         router.awaitLog("ERROR", "bogus");
         write(gateway, PluginJar.withVersion(router.shipped(gateway), "0.2.0"));
-        router.awaitLog("Rolled back bundle " + gateway, "bogus");
+        router.awaitLog("Rejected bundle " + gateway, "bogus");
+        assertThat(admin.call("bondy.http_gateway.api.list").error()).isNull();
 
         Files.writeString(router.etc(gateway + ".cfg"), "");
 

@@ -94,6 +94,13 @@ public record ComponentInspector(ServiceComponentRuntime runtime) {
                 : Optional.empty();
     }
 
+    /** Returns the PIDs of the configurations that the components of a bundle read. */
+    public List<String> configurationPids(Bundle bundle) {
+        return runtime.getComponentDescriptionDTOs(bundle).stream()
+                .flatMap(description -> Stream.of(description.configurationPid))
+                .toList();
+    }
+
     /** Returns whether a component of the bundle has rejected its configuration. */
     public boolean isMisconfigured(Bundle bundle) {
         return components(bundle).stream()

@@ -186,6 +186,14 @@ public final class BundleRepository {
         return selected;
     }
 
+    /** Returns whether a jar would be selected if the other jars of its bundle were rejected. */
+    public boolean canFallBackTo(BundleJar jar) {
+        Stream<BundleJar> standIns =
+                files.values().stream().flatMap(file -> Stream.ofNullable(file.lastGood()));
+        return Stream.concat(jars().stream(), standIns)
+                .anyMatch(other -> other.hasContentOf(jar) && rejection(other).isEmpty());
+    }
+
     /** Returns why each file that is not a bundle is invalid, by file name. */
     public Map<String, String> invalidFiles() {
         var errors = new TreeMap<String, String>();

@@ -251,4 +251,15 @@ class BundleRepositoryTest {
         assertThat(repository.remove(NAME)).isTrue();
         assertThat(deployedFiles()).isEmpty();
     }
+
+    @Test
+    void canFallBackToOverwrittenJarButNotToDeletedOne() throws Exception {
+        run("a.jar", "1");
+        deploy("a.jar", jar("2"));
+        assertThat(repository.canFallBackTo(running)).isTrue();
+
+        Files.move(base.resolve("deploy/a.jar"), base.resolve("deploy/b.jar"));
+        scan();
+        assertThat(repository.canFallBackTo(running)).isFalse();
+    }
 }
