@@ -44,6 +44,9 @@ record BundleTransaction(
     /** The new version does not resolve. The current one was not touched. */
     record Unresolved(String reason) implements Result {}
 
+    /** The new version lacks what a dependent needs. The current one was not touched. */
+    record BreaksDependent(String reason) implements Result {}
+
     /** The current version is a singleton that has not stopped, so no other version may start. */
     record SingletonBlocked() implements Result {}
 
@@ -68,14 +71,20 @@ record BundleTransaction(
             throws InterruptedException {
         try {
             resolver.resolve(next.bundle());
-            if (current != null) {
-                resolver.checkDependents(current.bundle(), next.bundle(), dependents);
-            }
         } catch (InvalidBundleException e) {
             runner.uninstall(next.bundle());
             return new Unresolved(e.getMessage());
         }
-        return current == null ? install(next) : replace(current, next);
+        if (current == null) {
+            return install(next);
+        }
+        try {
+            resolver.checkDependents(current.bundle(), next.bundle(), dependents);
+        } catch (InvalidBundleException e) {
+            runner.uninstall(next.bundle());
+            return new BreaksDependent(e.getMessage());
+        }
+        return replace(current, next);
     }
 
     private Result install(InstalledBundle next) throws InterruptedException {

@@ -1,6 +1,7 @@
 package io.patchbay.deployer;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.deployer.BundleTransaction.BreaksDependent;
 import io.patchbay.deployer.BundleTransaction.Failed;
 import io.patchbay.deployer.BundleTransaction.Result;
 import io.patchbay.deployer.BundleTransaction.SingletonBlocked;
@@ -435,6 +436,10 @@ final class Deployer {
                     repository.reject(next.jar(), reason, true);
                     reportRejected(next.jar(), reason, null);
                 }
+                case BreaksDependent(String reason) -> {
+                    repository.postpone(next.jar(), reason);
+                    reportRejected(next.jar(), reason, null);
+                }
                 case Failed failure -> failed(current, next.jar(), failure);
                 default -> committed(current, next);
             }
@@ -499,6 +504,10 @@ final class Deployer {
 
     /** Runs when no further transaction is needed, apart from those that are still in progress. */
     private void finish() {
+        if (changes.isEmpty() && repository.retryPostponed()) {
+            wakeUp.release();
+            return;
+        }
         reportUnusedJars();
         save();
         for (var deployment : Map.copyOf(pending).entrySet()) {

@@ -397,7 +397,16 @@ class DeploymentIT {
             for (String bundle : updates.keySet()) {
                 Files.write(restarted.deployed(bundle), named(jar("1", "work"), bundle));
             }
+            String imports = IMPORTS + ",acme.library;version=\"[1,2)\"";
+            Files.write(restarted.deployed("library"), library("acme.library", "1.0"));
+            Files.write(
+                    restarted.deployed("dependent"),
+                    PluginJar.withHeader(
+                            named(jar("1", "work"), "dependent"), "Import-Package", imports));
             restarted.start();
+            restarted.awaitLog("Installed bundle dependent");
+            Files.write(restarted.deployed("library"), library("acme.library", "2.0"));
+            restarted.awaitLog("Rejected bundle acme.library");
             for (var update : updates.entrySet()) {
                 restarted.awaitLog("Installed bundle " + update.getKey());
                 Files.write(restarted.deployed(update.getKey()), update.getValue());
@@ -411,6 +420,7 @@ class DeploymentIT {
 
             assertThat(restarted.log())
                     .contains("scripted hang", "Bundle " + name + " is still starting");
+            eventually().until(() -> restarted.get("/metrics").body().contains("dependent:1.0.0"));
             for (String bundle : updates.keySet()) {
                 eventually()
                         .until(() -> restarted.get("/metrics").body().contains(bundle + ":1.0.0"));

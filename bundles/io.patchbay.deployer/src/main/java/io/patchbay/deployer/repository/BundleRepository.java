@@ -47,6 +47,10 @@ public final class BundleRepository {
     private final DeployState state;
     private final Map<String, DeployedFile> files = new TreeMap<>();
     private final Map<String, Rejection> rejections = new HashMap<>();
+
+    /** The IDs of the jars that were postponed before the restart and have not been retried. */
+    private final Set<String> postponedAtStart;
+
     private List<BundleJar> shipped = List.of();
 
     /**
@@ -56,6 +60,8 @@ public final class BundleRepository {
         deploy = base.resolve("deploy");
         copies = base.resolve("data/bundles");
         state = new DeployState(copies.resolve("state.json"));
+        postponedAtStart = new HashSet<>(state.postponed.keySet());
+        state.postponed.forEach((id, reason) -> rejections.put(id, new Rejection(reason, false)));
         state.quarantined.forEach((id, reason) -> rejections.put(id, new Rejection(reason, false)));
     }
 
@@ -235,6 +241,32 @@ public final class BundleRepository {
     public void quarantine(BundleJar jar, String reason) {
         reject(jar, reason, false);
         state.quarantined.put(jar.id(), reason);
+        state.postponed.remove(jar.id());
+    }
+
+    /**
+     * Excludes a jar that would break a dependent until {@link #retryRejected}, or after a restart
+     * until {@link #retryPostponed}. It can be checked only against dependents that run.
+     */
+    public void postpone(BundleJar jar, String reason) {
+        reject(jar, reason, true);
+        state.postponed.put(jar.id(), reason);
+    }
+
+    /**
+     * Makes the jars eligible again that were postponed before the restart, together with the
+     * dependents that need them.
+     *
+     * @return whether there were any
+     */
+    public boolean retryPostponed() {
+        if (postponedAtStart.isEmpty()) {
+            return false;
+        }
+        rejections.keySet().removeAll(postponedAtStart);
+        postponedAtStart.clear();
+        retryRejected();
+        return true;
     }
 
     /** Makes the jars eligible again that were rejected because of other bundles. */
@@ -244,6 +276,7 @@ public final class BundleRepository {
 
     /** Records that a jar has started successfully. */
     public void started(BundleJar jar, @Nullable BundleJar replaced) {
+        state.postponed.remove(jar.id());
         if (replaced != null && !replaced.hasContentOf(jar)) {
             state.previous.put(jar.name(), replaced.checksum());
         }
@@ -341,6 +374,7 @@ public final class BundleRepository {
         List<String> ids = jars.stream().map(BundleJar::id).toList();
         rejections.keySet().retainAll(ids);
         state.quarantined.keySet().retainAll(ids);
+        state.postponed.keySet().retainAll(ids);
         state.lastGood.keySet().retainAll(files.keySet());
         state.previous.keySet().retainAll(jars.stream().map(BundleJar::name).toList());
         var needed = new HashSet<Path>();

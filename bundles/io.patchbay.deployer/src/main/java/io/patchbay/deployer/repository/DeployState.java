@@ -29,8 +29,19 @@ final class DeployState {
     /** The rejection reason of each jar that is not retried at startup, by {@link BundleJar#id}. */
     final Map<String, String> quarantined = new TreeMap<>();
 
+    /** The rejection reason of each jar that would break a dependent, by {@link BundleJar#id}. */
+    final Map<String, String> postponed = new TreeMap<>();
+
     private final Map<String, Map<String, String>> sections =
-            Map.of("last_good", lastGood, "previous", previous, "quarantined", quarantined);
+            Map.of(
+                    "last_good",
+                    lastGood,
+                    "previous",
+                    previous,
+                    "quarantined",
+                    quarantined,
+                    "postponed",
+                    postponed);
     private final Path file;
     private byte[] saved;
 

@@ -262,4 +262,21 @@ class BundleRepositoryTest {
         scan();
         assertThat(repository.canFallBackTo(running)).isFalse();
     }
+
+    @Test
+    void startsPreviousVersionOfPostponedLibraryFirstAfterRestart() throws Exception {
+        run("a.jar", "1");
+        deploy("a.jar", jar("2"));
+        repository.postpone(selected(), "a dependent needs version 1");
+
+        restart();
+        repository.retryRejected();
+        assertSelected("1.0.0", "deploy/a.jar");
+
+        assertThat(repository.retryPostponed()).isTrue();
+        assertThat(repository.retryPostponed()).isFalse();
+        start();
+        restart();
+        assertSelected("2.0.0", "deploy/a.jar");
+    }
 }
