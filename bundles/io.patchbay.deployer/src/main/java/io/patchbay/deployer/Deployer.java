@@ -119,7 +119,7 @@ final class Deployer {
         this.context = context;
         this.catalog = new FeatureCatalog(home);
         this.selection = new FeatureSelection(catalog, base);
-        this.repository = new BundleRepository(base);
+        this.repository = new BundleRepository(base, catalog::jar);
         this.resolver = new BundleResolver(context);
         this.runner = new BundleRunner(context, resolver);
         this.inspector = inspector;

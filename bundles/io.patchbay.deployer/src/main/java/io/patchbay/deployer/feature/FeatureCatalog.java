@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ public final class FeatureCatalog {
 
     private final Map<String, Feature> features = new TreeMap<>();
     private final Map<String, Integer> startLevels = new TreeMap<>();
+    private final Map<String, Path> jars = new TreeMap<>();
 
     /**
      * Reads {@code features/*.json}.
@@ -37,6 +39,7 @@ public final class FeatureCatalog {
                 features.put(feature.name(), feature);
                 for (Feature.Entry bundle : feature.bundles()) {
                     startLevels.merge(bundle.artifact(), bundle.startLevel(), Math::min);
+                    jars.put(bundle.artifact(), bundle.jar());
                 }
             }
         } catch (IOException e) {
@@ -89,6 +92,11 @@ public final class FeatureCatalog {
     public OptionalInt startLevel(String artifact) {
         Integer level = startLevels.get(artifact);
         return level == null ? OptionalInt.empty() : OptionalInt.of(level);
+    }
+
+    /** Returns the jar of an artifact of any feature, installed or not. */
+    public Optional<Path> jar(String artifact) {
+        return Optional.ofNullable(jars.get(artifact));
     }
 
     /** Returns the bundles of the given features, without those of dependencies, in start order. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +43,8 @@ public final class BundleRepository {
     private record DeployedFile(
             String stamp, @Nullable BundleJar jar, String error, @Nullable BundleJar lastGood) {}
 
+    private final Function<String, Optional<Path>> release;
+    private final Map<String, Optional<BundleJar>> releaseJars = new HashMap<>();
     private final Path deploy;
     private final Path copies;
     private final DeployState state;
@@ -55,8 +58,11 @@ public final class BundleRepository {
 
     /**
      * @param base the router's base directory
+     * @param release finds the jar that this release has for a symbolic name, whether or not its
+     *     feature is installed
      */
-    public BundleRepository(Path base) {
+    public BundleRepository(Path base, Function<String, Optional<Path>> release) {
+        this.release = release;
         deploy = base.resolve("deploy");
         copies = base.resolve("data/bundles");
         state = new DeployState(copies.resolve("state.json"));
@@ -174,7 +180,30 @@ public final class BundleRepository {
                 jars.add(lastGood);
             }
         }
+        for (BundleJar deployed : List.copyOf(jars.subList(shipped.size(), jars.size()))) {
+            newerInRelease(deployed)
+                    .filter(newer -> !jars.contains(newer))
+                    .ifPresent(jars::addFirst);
+        }
         return jars;
+    }
+
+    /** A connector that was copied from an earlier release must not outlive the upgrade. */
+    private Optional<BundleJar> newerInRelease(BundleJar deployed) {
+        return releaseJars
+                .computeIfAbsent(
+                        deployed.name(),
+                        name -> release.apply(name).flatMap(BundleRepository::readShipped))
+                .filter(jar -> jar.name().equals(deployed.name()))
+                .filter(jar -> jar.version().compareTo(deployed.version()) > 0);
+    }
+
+    private static Optional<BundleJar> readShipped(Path path) {
+        try {
+            return Optional.of(BundleJar.shipped(path));
+        } catch (InvalidBundleException e) {
+            return Optional.empty(); // the jars of unused features may have been deleted
+        }
     }
 
     private boolean needsStandIn(@Nullable BundleJar current, BundleJar lastGood) {

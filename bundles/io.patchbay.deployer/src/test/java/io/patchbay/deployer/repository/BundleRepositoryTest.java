@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -35,7 +36,7 @@ class BundleRepositoryTest {
     @BeforeEach
     void createRepository() throws IOException {
         Files.createDirectories(base.resolve("deploy"));
-        repository = new BundleRepository(base);
+        repository = new BundleRepository(base, name -> Optional.of(base.resolve("connector.jar")));
     }
 
     /** Returns a jar whose content differs from that of all others. */
@@ -84,7 +85,7 @@ class BundleRepositoryTest {
 
     private void restart() throws IOException {
         repository.save(List.of());
-        repository = new BundleRepository(base);
+        repository = new BundleRepository(base, name -> Optional.of(base.resolve("connector.jar")));
         scan();
     }
 
@@ -278,5 +279,19 @@ class BundleRepositoryTest {
         start();
         restart();
         assertSelected("2.0.0", "deploy/a.jar");
+    }
+
+    @Test
+    void newerJarOfReleaseReplacesCopyEvenWithoutItsFeature() throws Exception {
+        Files.write(base.resolve("connector.jar"), jar("2"));
+        deploy("a.jar", jar("1"));
+        assertSelected("2.0.0", "feature");
+
+        deploy("a.jar", jar("2"));
+        assertSelected("2.0.0", "deploy/a.jar");
+
+        repository.remove(NAME);
+        scan();
+        assertThat(repository.selected()).isEmpty();
     }
 }
