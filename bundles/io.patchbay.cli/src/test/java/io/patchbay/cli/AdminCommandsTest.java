@@ -81,6 +81,7 @@ class AdminCommandsTest {
             textBlock =
                     """
                     user get a/b -r shop|GET /realms/shop/users/a%2Fb
+                    feature uninstall http --force|DELETE /features/http?force=true
                     realm delete shop --force|DELETE /realms/shop?force=true
                     group update ops -g a,b -s meta.floor=2 -r shop|PUT /realms/shop/groups/ops {"groups":["a","b"],"meta":{"floor":2}}
                     grant add all call,x.y a. --deny -r shop|POST /realms/shop/grants {"uri":"a.","roles":"all","permissions":["wamp.call","x.y"],"effect":"deny"}

@@ -5,6 +5,7 @@ import static io.patchbay.api.management.ManagementError.INVALID_VALUE;
 import static io.patchbay.api.management.ManagementError.NOT_FOUND;
 import static io.patchbay.api.management.ManagementError.exception;
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.api.management.Parameter.keyword;
 import static io.patchbay.api.management.Parameter.required;
 import static io.patchbay.api.management.Schema.BOOLEAN;
 import static io.patchbay.api.management.Schema.OBJECT;
@@ -50,6 +51,8 @@ record DeployerProcedures(
     /** The bundles that carry a management call, which must be answered before they stop. */
     private static final String CALL_PATH =
             "io\\.patchbay\\.(core|security|http|(store|management|transport|serializer).*)";
+
+    private static final String FORCE = "force";
 
     private static final Schema COMPONENT =
             object("Component").required(STRING, "name", "state").optional(STRING, "reason");
@@ -125,7 +128,7 @@ record DeployerProcedures(
                         .returns(FEATURE_CHANGE)
                         .route("PUT /features/{feature}")
                         .handledBy(blocking(call -> setFeature(call, true))),
-                onMaster("feature.uninstall", "Uninstall a feature", name)
+                onMaster("feature.uninstall", "Uninstall a feature", name, keyword(FORCE, BOOLEAN))
                         .returns(FEATURE_CHANGE)
                         .route("DELETE /features/{feature}")
                         .handledBy(blocking(call -> setFeature(call, false))));
@@ -257,11 +260,24 @@ record DeployerProcedures(
         if (!deployer.catalog().selectable().contains(name)) {
             throw exception(NOT_FOUND, "no such feature: '" + name + "'");
         }
+        if (!enabled && !call.booleanKwarg(FORCE)) {
+            rejectLockout(name);
+        }
         var changed = deployer.edit((repository, features) -> features.set(name, enabled));
         applyFile(
                 FeatureSelection.FILE_NAME,
                 deployer.catalog().bundles(changed).stream().map(Feature.Entry::artifact).toList());
         return Map.of(enabled ? "installed" : "uninstalled", List.copyOf(changed));
+    }
+
+    private void rejectLockout(String feature) throws IOException {
+        if (deployer.edit((repository, features) -> features.isNeededForManagement(feature))) {
+            throw exception(
+                    INVALID_VALUE,
+                    "without feature %s, the command line and the console stop working until you edit etc/%s; set 'force' to uninstall it anyway"
+                            .formatted(feature, FeatureSelection.FILE_NAME),
+                    FORCE);
+        }
     }
 
     private Object features() {

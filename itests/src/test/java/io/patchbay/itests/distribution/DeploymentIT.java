@@ -497,6 +497,8 @@ class DeploymentIT {
             peerAdmin.result("bondy.feature.install", "ubjson");
             assertRejected(peerAdmin, INVALID_VALUE, "", "bondy.feature.uninstall", "bridge");
             assertRejected(peerAdmin, INVALID_VALUE, "", "bondy.feature.uninstall", "core");
+            assertRejected(
+                    peerAdmin, INVALID_VALUE, "force", "bondy.feature.uninstall", "admin-api");
             peerAdmin.result("bondy.feature.uninstall", "gateway");
             peer.process().kill();
             peer.process().start();

@@ -187,6 +187,11 @@ public final class NodeCommands {
                                 "/features/{feature}",
                                 "Uninstall a feature and its dependents.")
                         .example("mqtt")
+                        .query(
+                                "force",
+                                Option.flag(
+                                        "--force",
+                                        "Proceed even if the admin API needs the feature."))
                         .confirm("Uninstall feature {feature}?")
                         .renderer(featureChanges("uninstalled")));
     }

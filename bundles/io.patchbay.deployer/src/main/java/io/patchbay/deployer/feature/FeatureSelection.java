@@ -26,8 +26,12 @@ import java.util.regex.Pattern;
 public final class FeatureSelection {
     public static final String FILE_NAME = "features.properties";
 
+    /** The system property that the container image sets. It creates the file at every start. */
+    static final String CONTAINER_PROPERTY = "patchbay.container";
+
     private static final String CORE = "core";
     private static final String DEFAULTS = "defaults";
+    private static final Set<String> MANAGEMENT = Set.of("admin-api", "management");
 
     private final FeatureCatalog catalog;
     private final Path file;
@@ -86,14 +90,26 @@ public final class FeatureSelection {
         }
     }
 
+    /** Returns whether disabling a feature would uninstall an interface that could restore it. */
+    public boolean isNeededForManagement(String feature) {
+        List<String> interfaces = read().stream().filter(MANAGEMENT::contains).toList();
+        return catalog.withDependencies(interfaces).contains(feature);
+    }
+
     /**
      * Enables a feature and its disabled dependencies, or disables a feature. Other lines of the
      * file are preserved.
      *
      * @return the features that the change installs or uninstalls
-     * @throws ConfigException if the result would be invalid; the file is then unchanged
+     * @throws ConfigException if the result would be invalid or a restart would discard it; the
+     *     file is then unchanged
      */
     public Set<String> set(String feature, boolean enabled) throws IOException {
+        if (Boolean.getBoolean(CONTAINER_PROPERTY)) {
+            throw new ConfigException(
+                    "a restart of the container would discard this change; add '%s' to PATCHBAY_FEATURES, or to 'features' of the Helm chart"
+                            .formatted(enabled ? feature : "-" + feature));
+        }
         var values = new HashMap<>(ComponentConfig.load(file));
         var lines = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
         for (String name : enabled ? catalog.withDependencies(List.of(feature)) : Set.of(feature)) {

@@ -94,6 +94,31 @@ class FeatureSelectionTest {
                 .hasMessageContainingAll("acme.json", message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', admin-api management http", "admin-api = false, management"})
+    void findsFeaturesThatManagementNeeds(String lines, String expected) throws IOException {
+        feature("http", "'bundles': []");
+        feature("management", "'default': true, 'bundles': []");
+        feature("admin-api", "'default': true, 'requires': ['http', 'management'], 'bundles': []");
+
+        assertThat(new FeatureCatalog(home).selectable())
+                .filteredOn(selection(lines)::isNeededForManagement)
+                .containsExactlyInAnyOrder(expected.split(" "));
+    }
+
+    @Test
+    void refusesChangeThatRestartOfContainerWouldDiscard() throws IOException {
+        FeatureSelection selection = selection("");
+        System.setProperty(FeatureSelection.CONTAINER_PROPERTY, "true");
+        try {
+            assertThatThrownBy(() -> selection.set("webhook", false))
+                    .hasMessageContaining("add '-webhook' to PATCHBAY_FEATURES");
+        } finally {
+            System.clearProperty(FeatureSelection.CONTAINER_PROPERTY);
+        }
+        assertThat(selection.read()).contains("webhook");
+    }
+
     private FeatureSelection selection(String lines) throws IOException {
         Files.writeString(home.resolve("etc/features.properties"), lines.replace(';', '\n'));
         return new FeatureSelection(new FeatureCatalog(home), home);
