@@ -260,6 +260,7 @@ public final class BridgeComponent
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addStore(Store added) {
+        shardAssignment.checkMembership(added.peerNames());
         controller.addStore(added);
     }
 

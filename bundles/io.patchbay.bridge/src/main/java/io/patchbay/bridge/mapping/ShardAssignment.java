@@ -4,12 +4,17 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.spi.cluster.Cluster;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Assigns the shards of inbound mappings to cluster nodes. Thread-safe. */
 public final class ShardAssignment {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardAssignment.class);
+
     private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Cluster cluster;
     private @Nullable ListenerRegistration registration;
@@ -37,6 +42,22 @@ public final class ShardAssignment {
         } else {
             localNodeName = newCluster.self().name();
             registration = newCluster.watch(reachableNodes -> notifyListeners());
+        }
+    }
+
+    /**
+     * Gives up all shards if this node runs without the cluster bundle although its store has
+     * peers. They own the shards, and cannot coordinate with this node.
+     *
+     * @param peers the other members according to the store
+     */
+    public synchronized void checkMembership(Set<String> peers) {
+        if (cluster == null && !hasLeftCluster && !peers.isEmpty()) {
+            LOG.warn(
+                    "Inbound mappings are left to the cluster members {}, because this node runs without the feature 'cluster'; install it, and forget them if they are gone",
+                    peers);
+            hasLeftCluster = true;
+            notifyListeners();
         }
     }
 

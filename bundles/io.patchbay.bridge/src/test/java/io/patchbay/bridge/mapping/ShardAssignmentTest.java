@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 class ShardAssignmentTest {
@@ -44,5 +45,16 @@ class ShardAssignmentTest {
     @Test
     void standaloneRouterOwnsAllShards() {
         assertThat(new ShardAssignment().isLocalOwner("mapping", 0)).isTrue();
+    }
+
+    @Test
+    void memberThatStartsWithoutClusterOwnsNoShards() {
+        var assignment = new ShardAssignment();
+
+        assignment.checkMembership(Set.of());
+        assertThat(assignment.isLocalOwner("mapping", 0)).isTrue();
+
+        assignment.checkMembership(Set.of("two"));
+        assertThat(assignment.isLocalOwner("mapping", 0)).isFalse();
     }
 }
