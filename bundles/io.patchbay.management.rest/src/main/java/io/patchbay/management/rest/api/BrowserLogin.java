@@ -84,7 +84,22 @@ final class BrowserLogin {
                         failure ->
                                 session.realm().equals(RealmDirectory.MASTER)
                                         ? logInTemporarily(request, session, failure)
-                                        : CompletableFuture.failedStage(failure));
+                                        : CompletableFuture.failedStage(failure))
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedStage(explain(failure, session)));
+    }
+
+    /** Adds the remedy to a denial, because nothing tells the user that a login is a ticket. */
+    private static Throwable explain(Throwable failure, LocalSession session) {
+        if (WampException.unwrap(failure) instanceof WampException denial
+                && denial.error().equals(WampError.NOT_AUTHORIZED)) {
+            return new AdminApiException(
+                    403,
+                    denial.error().toString(),
+                    "%s; a login needs the methods password and ticket, and the grant that this command adds: patchbay grant add USER call,bondy.issue bondy.ticket. --realm %s"
+                            .formatted(AdminApiException.of(denial).getMessage(), session.realm()));
+        }
+        return failure;
     }
 
     private CompletionStage<HttpResponse> logInTemporarily(

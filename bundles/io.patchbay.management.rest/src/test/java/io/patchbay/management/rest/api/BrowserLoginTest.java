@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,10 @@ class BrowserLoginTest {
     @Test
     void refusesUserWithoutPermissionForTickets() {
         assertThat(login.logIn(sessionFailingWith(WampError.NOT_AUTHORIZED), WITH_PASSWORD))
-                .isCompletedExceptionally();
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining(
+                        "grant add USER call,bondy.issue bondy.ticket. --realm com.leapsight.bondy");
     }
 
     @Test
