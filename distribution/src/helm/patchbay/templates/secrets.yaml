@@ -1,4 +1,5 @@
-{{- /* Generated Secrets are reused on upgrades. Like the volumes, they remain after `helm uninstall`. */}}
+{{- /* Generated Secrets are reused on upgrades. Like the volumes, they remain after `helm uninstall`.
+They are immutable, because `lookup` finds nothing for tools that only render the chart, and a new CA would split the cluster. */}}
 {{- if not .Values.admin.existingSecret }}
 {{- $name := include "patchbay.adminSecret" . }}
 ---
@@ -10,6 +11,7 @@ metadata:
     {{- include "patchbay.labels" . | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
+immutable: true
 data:
   {{- with lookup "v1" "Secret" .Release.Namespace $name }}
   {{- toYaml .data | nindent 2 }}
@@ -28,6 +30,7 @@ metadata:
     {{- include "patchbay.labels" . | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
+immutable: true
 type: kubernetes.io/tls
 data:
   {{- with lookup "v1" "Secret" .Release.Namespace $name }}
