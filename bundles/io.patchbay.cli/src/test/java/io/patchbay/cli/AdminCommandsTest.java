@@ -144,6 +144,17 @@ class AdminCommandsTest {
     }
 
     @Test
+    void settingOneQuotaKeepsTheOthers() {
+        responses.add(new Response(200, "{\"uri\":\"shop\",\"quotas\":{\"sessions_max\":1}}"));
+
+        assertThat(execute("realm update shop --set quotas.messages_per_s=5")).isZero();
+
+        assertThat(requests)
+                .endsWith(
+                        "PUT /realms/shop {\"quotas\":{\"sessions_max\":1,\"messages_per_s\":5}}");
+    }
+
+    @Test
     void failsIfBackupJobFails() {
         responses.add(new Response(200, "{\"filename\":\"a.bak\"}"));
         responses.add(new Response(200, "{\"status\":\"backup_in_progress\"}"));

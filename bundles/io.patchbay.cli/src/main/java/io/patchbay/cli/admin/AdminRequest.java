@@ -222,6 +222,25 @@ final class AdminRequest {
                         });
     }
 
+    /**
+     * Makes {@code --set FIELD.KEY=VALUE} keep the other members of an object that the request
+     * replaces as a whole. Requires {@link #document}.
+     */
+    AdminRequest keepsMembersOf(String field) {
+        return exchange(
+                call -> {
+                    Map<String, @Nullable Object> body = Values.object(call.body);
+                    boolean setsMember =
+                            call.invocation.all(SET).stream()
+                                    .anyMatch(pair -> pair.startsWith(field + "."));
+                    if (setsMember && !call.invocation.has(FILE)) {
+                        body.put(field, Values.get(call.client.get(call.path), field));
+                        applyAssignments(call.invocation, body);
+                    }
+                    return call.client.send(method, call.path, body);
+                });
+    }
+
     private static Map<String, @Nullable Object> readFile(Invocation invocation)
             throws IOException {
         return Values.parseObject(

@@ -101,6 +101,7 @@ public final class SecurityCommands {
                         .field("description", DESCRIPTION)
                         .field("authmethods", AUTH_METHODS)
                         .document()
+                        .keepsMembersOf("quotas")
                         .done("Updated realm {uri}."),
                 get(
                                 "quotas",
