@@ -254,7 +254,7 @@ public final class ApiCompiler {
                 onResult,
                 onError,
                 scope.getInt("body_max_bytes", 0),
-                Duration.ofMillis(scope.getInt("body_read_seconds", 1)),
+                scope.bodyReadTimeout(),
                 Duration.ofMillis(scope.getInt("timeout", 1)),
                 TrafficPolicy.of(scope, schemas, cacheScope, nodeCount),
                 canStream && !innerScope.readsBody(),

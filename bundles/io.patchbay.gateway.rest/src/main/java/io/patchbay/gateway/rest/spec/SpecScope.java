@@ -271,6 +271,18 @@ final class SpecScope {
                 .getInt(name, min, Integer.MAX_VALUE);
     }
 
+    /** Reads {@code body_read_seconds}, which despite its name is in milliseconds, as in Bondy. */
+    Duration bodyReadTimeout() {
+        String name = "body_read_seconds";
+        Duration timeout = Duration.ofMillis(getInt(name, 1));
+        Object value = constantValue(name);
+        boolean lacksUnit = value instanceof Number || Units.lacksUnit(String.valueOf(value));
+        if (lacksUnit && timeout.toSeconds() == 0) {
+            throw invalid(name, value, "a duration such as \"15s\", or at least 1000 milliseconds");
+        }
+        return timeout;
+    }
+
     /** Converts a duration such as {@code 30s} to milliseconds. Returns other values unchanged. */
     static @Nullable Object toMillis(String name, @Nullable Object value) {
         return DURATIONS.contains(name) && value instanceof String text

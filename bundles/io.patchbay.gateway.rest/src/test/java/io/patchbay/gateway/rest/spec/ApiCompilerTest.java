@@ -79,6 +79,15 @@ class ApiCompilerTest {
     }
 
     @Test
+    void rejectsBodyReadTimeoutThatWasMeantInSeconds() throws Exception {
+        compileGet("\"body_read_seconds\": 15000");
+        compileGet("\"body_read_seconds\": \"500ms\"");
+
+        assertThatThrownBy(() -> compileGet("\"body_read_seconds\": 15"))
+                .hasMessageContainingAll("body_read_seconds", "at least 1000 milliseconds");
+    }
+
+    @Test
     void methodSettingsOverridePathSettings() throws Exception {
         ApiOperation get =
                 compileGet(
