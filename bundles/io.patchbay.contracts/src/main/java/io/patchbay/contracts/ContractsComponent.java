@@ -19,6 +19,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
 import java.util.List;
 import java.util.Optional;
@@ -35,12 +37,27 @@ public final class ContractsComponent
     private final StoredCatalog catalog;
     private final ContractValidator validator;
     private @Nullable InterceptorScope scope;
+    private boolean isLoaded;
 
     @Activate
-    public ContractsComponent(@Reference RealmDocuments store, @Reference SchemaCompiler compiler) {
-        this.catalog = new StoredCatalog(store, compiler);
+    public ContractsComponent(@Reference SchemaCompiler compiler) {
+        this.catalog = new StoredCatalog(compiler);
         this.validator = new ContractValidator(catalog);
         catalog.listen(realm -> select());
+    }
+
+    /** Optional, because the node would reject the selected messages during a store's update. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void setStore(RealmDocuments store) {
+        catalog.bind(store);
+        synchronized (this) {
+            isLoaded = true;
+            select();
+        }
+    }
+
+    void unsetStore(RealmDocuments store) {
+        catalog.unbind(store);
     }
 
     @Override
@@ -49,8 +66,9 @@ public final class ContractsComponent
         select();
     }
 
+    /** Until the first selection, the node is not ready and lets no message pass. */
     private synchronized void select() {
-        if (scope != null) {
+        if (scope != null && isLoaded) {
             scope.select(validator.selectors());
         }
     }

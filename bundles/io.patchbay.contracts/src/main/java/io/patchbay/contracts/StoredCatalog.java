@@ -36,13 +36,13 @@ import java.util.function.Consumer;
 
 /**
  * The catalogs of all realms, which follow the stored documents. One thread compiles and writes the
- * documents; reads are lock-free. Thread-safe.
+ * documents; reads are lock-free. While the store is being replaced, the catalogs stay as they are.
+ * Thread-safe.
  */
 final class StoredCatalog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredCatalog.class);
     private static final String COLLECTION = "io.patchbay.contracts";
 
-    private final RealmDocuments store;
     private final SchemaCompiler compiler;
     private final ExecutorService worker =
             Executors.newSingleThreadExecutor(
@@ -55,14 +55,37 @@ final class StoredCatalog implements AutoCloseable {
     private final Set<Uri> stale = ConcurrentHashMap.newKeySet();
 
     private final List<Consumer<Uri>> listeners = new CopyOnWriteArrayList<>();
-    private final ListenerRegistration registration;
+    private volatile @Nullable RealmDocuments store;
+    private ListenerRegistration registration = () -> {};
 
-    /** Loads the stored documents. */
-    StoredCatalog(RealmDocuments store, SchemaCompiler compiler) {
-        this.store = store;
+    StoredCatalog(SchemaCompiler compiler) {
         this.compiler = compiler;
-        this.registration = store.listen(COLLECTION, this::onChanged);
-        store.realms(COLLECTION).forEach(this::reload);
+    }
+
+    /** Loads the documents of a store, and follows their changes. */
+    synchronized void bind(RealmDocuments added) {
+        registration.close();
+        store = added;
+        registration = added.listen(COLLECTION, this::onChanged);
+        var affected = new HashSet<>(realms.keySet());
+        affected.addAll(added.realms(COLLECTION));
+        affected.forEach(this::reload);
+    }
+
+    synchronized void unbind(RealmDocuments removed) {
+        if (removed.equals(store)) {
+            registration.close();
+            registration = () -> {};
+            store = null;
+        }
+    }
+
+    private RealmDocuments requireStore() {
+        RealmDocuments current = store;
+        if (current == null) {
+            throw ManagementError.exception(WampError.UNAVAILABLE, "the store is not available");
+        }
+        return current;
     }
 
     RealmCatalog of(Uri realm) {
@@ -71,7 +94,7 @@ final class StoredCatalog implements AutoCloseable {
 
     /** Like {@link #of}, but throws a {@link WampException} if there is no such realm. */
     RealmCatalog require(Uri realm) {
-        if (!store.hasRealm(realm)) {
+        if (!requireStore().hasRealm(realm)) {
             throw ManagementError.exception(
                     ManagementError.NOT_FOUND, "realm '" + realm + "' does not exist");
         }
@@ -172,7 +195,7 @@ final class StoredCatalog implements AutoCloseable {
         affected.forEach(realm -> changes.add(new Change(realm, id, parts.get(realm))));
         try {
             // Waiting lets the next document be checked against this one.
-            store.commit(COLLECTION, changes).toCompletableFuture().get();
+            requireStore().commit(COLLECTION, changes).toCompletableFuture().get();
         } catch (ExecutionException e) {
             throw new CompletionException(e.getCause());
         } catch (InterruptedException e) {
@@ -198,9 +221,13 @@ final class StoredCatalog implements AutoCloseable {
     }
 
     private synchronized void reload(Uri realm) {
+        RealmDocuments current = store;
+        if (current == null) {
+            return; // the next store is loaded as a whole
+        }
         RealmCatalog previous = of(realm);
         var documents = new TreeMap<String, InterfaceDocument>();
-        store.read(COLLECTION, realm)
+        current.read(COLLECTION, realm)
                 .forEach(
                         (id, json) ->
                                 documents.put(id, read(realm, id, json, previous.document(id))));
@@ -242,7 +269,7 @@ final class StoredCatalog implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         registration.close();
         worker.shutdown();
     }

@@ -153,11 +153,28 @@ class CatalogTest {
     void selectsStoredContractsAtStartAndFollowsOtherNodes() {
         node.load(document("api", "enforce", TOPIC));
 
-        try (var other = new ContractsFixture(store)) {
+        try (var other = new ContractsFixture()) {
+            assertThat(other.selectors).as("the selection before the store has opened").isNull();
+            other.component.setStore(store);
             assertThat(other.selectors).hasSize(1);
             node.call("interface.delete", "api");
             await().until(() -> other.selectors.isEmpty());
         }
+    }
+
+    @Test
+    void keepsContractsWhileStoreIsReplaced() {
+        node.load(document("api", "enforce", TOPIC));
+
+        node.component.unsetStore(store);
+        assertThat(topic("t")).isNotNull();
+        assertThat(node.selectors).hasSize(1);
+        assertThatThrownBy(() -> node.call("interface.delete", "api"))
+                .hasMessageContaining("unavailable");
+
+        node.component.setStore(new MemoryDocuments());
+        assertThat(topic("t")).isNull();
+        assertThat(node.selectors).isEmpty();
     }
 
     @Test

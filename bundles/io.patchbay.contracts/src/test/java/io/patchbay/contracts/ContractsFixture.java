@@ -33,9 +33,14 @@ final class ContractsFixture implements AutoCloseable {
     volatile Collection<Selector> selectors;
     Session caller = new Ann("");
 
-    ContractsFixture(MemoryDocuments store) {
-        component = new ContractsComponent(store, new SchemaCompilerService());
+    ContractsFixture() {
+        component = new ContractsComponent(new SchemaCompilerService());
         component.attach(selected -> selectors = selected);
+    }
+
+    ContractsFixture(MemoryDocuments store) {
+        this();
+        component.setStore(store);
     }
 
     /** A session of the realm {@code a} that may call and subscribe below one prefix. */

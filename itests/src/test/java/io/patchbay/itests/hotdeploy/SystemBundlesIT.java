@@ -75,6 +75,12 @@ class SystemBundlesIT {
                 "/count": {"get": {"action": {"type": "wamp_call", "procedure": "wamp.session.count"}}},
                 "/slow": {"get": {"action": {"type": "wamp_call", "procedure": "com.example.slow"}}}}}}}
             """;
+    private static final String CONTRACTS =
+            """
+            {"id": "load", "realm": "realm1", "validation": "enforce", "entries": [
+              {"kind": "procedure", "uri": "com.example.load.", "match_policy": "prefix",
+               "args_schema": {"minItems": 1}}]}
+            """;
     private static final String RPC_GATEWAY =
             """
             services.hook.base_url = %s
@@ -150,6 +156,12 @@ class SystemBundlesIT {
 
     @Test
     void updatesKeepSessionsAndAcknowledgedEvents() throws Exception {
+        HttpRequest loadContracts =
+                admin("/interfaces")
+                        .header("content-type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(CONTRACTS))
+                        .build();
+        assertThat(HTTP.send(loadContracts, BodyHandlers.discarding()).statusCode()).isEqualTo(204);
         try (var load = startLoad();
                 var traffic = startTraffic()) {
             for (String bundle :
@@ -170,6 +182,11 @@ class SystemBundlesIT {
             assertNothingLost(traffic);
             assertThat(traffic.disconnects()).isZero();
             assertUnaffected(load);
+        }
+        deploy("update", "contracts");
+        awaitReady();
+        try (Caller caller = join("bob")) {
+            assertThat(caller.call("com.example.load.empty").error()).endsWith("invalid_argument");
         }
     }
 

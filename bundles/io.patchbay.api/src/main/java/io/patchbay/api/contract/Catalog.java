@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The contracts of all realms. An OSGi service of the feature {@code contracts}, which is
- * registered once the stored contracts are loaded. Thread-safe and non-blocking.
+ * The contracts of all realms. An OSGi service of the feature {@code contracts}. It is empty until
+ * the store has opened, which precedes the node's readiness. Thread-safe and non-blocking.
  *
  * <p>The results are not filtered by permissions, and do not tell whether a procedure has a callee.
  */
