@@ -1,5 +1,7 @@
 package io.patchbay.jsonschema;
 
+import com.google.re2j.Pattern;
+
 import dev.harrel.jsonschema.EvaluationContext;
 import dev.harrel.jsonschema.Evaluator;
 import dev.harrel.jsonschema.Evaluator.Result;
@@ -28,6 +30,9 @@ final class SchemaEvaluation {
     private static final long MAX_INITIAL_STEPS = 2_000_000;
 
     private static final int CHARACTERS_PER_STEP = 16;
+
+    /** The size of a compiled pattern that counts as simple. */
+    private static final int INSTRUCTIONS_PER_WEIGHT = 16;
 
     /** The maximum nesting of keywords, which bounds the stack. */
     private static final int MAX_DEPTH = 768;
@@ -129,8 +134,11 @@ final class SchemaEvaluation {
     }
 
     /** Charges a pass of a regular expression over some text of the node. */
-    void spendOnMatch(String text, JsonNode node) {
-        spend(1 + text.length() / 2L, node);
+    void spendOnMatch(Pattern pattern, String text, JsonNode node) {
+        // Without an anchor, every character starts an attempt, and all of them may stay alive.
+        boolean isAnchored = pattern.pattern().startsWith("^");
+        long weight = isAnchored ? 1 : 1 + pattern.programSize() / INSTRUCTIONS_PER_WEIGHT;
+        spend(1 + weight * text.length() / 2, node);
     }
 
     private void spend(long steps, JsonNode node) {

@@ -119,7 +119,7 @@ final class SchemaKeywords implements EvaluatorFactory {
     private static boolean find(Pattern pattern, String text, JsonNode node) {
         SchemaEvaluation evaluation = SchemaEvaluation.current();
         if (evaluation != null) {
-            evaluation.spendOnMatch(text, node);
+            evaluation.spendOnMatch(pattern, text, node);
         }
         return pattern.matcher(text).find();
     }

@@ -218,6 +218,8 @@ class CompiledSchemaTest {
                 .containsExactly(tooComplex);
         assertThat(details("{'items': {'multipleOf': 0.01}}", Collections.nCopies(100_000, 1e308)))
                 .containsExactly(tooComplex);
+        assertThat(details("{'pattern': '[a-z]{1000}!'}", "a".repeat(1_000_000)))
+                .containsExactly(tooComplex);
         assertThat(details("{'if': {'type': 'array'}, 'then': {'$ref': '#'}}", List.of()))
                 .containsExactly("Value is nested too deeply");
     }
