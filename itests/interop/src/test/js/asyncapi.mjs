@@ -1,10 +1,15 @@
-// Parses the AsyncAPI document in a file, and prints its errors and operations.
+// Parses the AsyncAPI documents in some files, and prints their errors and operations.
 import { readFileSync } from 'node:fs';
 import { Parser } from '@asyncapi/parser';
 
-const { document, diagnostics } = await new Parser().parse(readFileSync(process.argv[2], 'utf8'));
-const errors = diagnostics.filter(({ severity }) => severity === 0);
-errors.forEach(({ path, message }) => console.log(`error at ${path.join('/')}: ${message}`));
-document?.operations().all().forEach((operation) =>
-  console.log(`${operation.action()} ${operation.channels().all()[0].address()}`));
-process.exitCode = document && errors.length === 0 ? 0 : 1;
+const parser = new Parser();
+for (const file of process.argv.slice(2)) {
+  const { document, diagnostics } = await parser.parse(readFileSync(file, 'utf8'));
+  const errors = diagnostics.filter(({ severity }) => severity === 0);
+  errors.forEach(({ path, message }) => console.log(`error in ${file} at ${path.join('/')}: ${message}`));
+  document?.operations().all().forEach((operation) =>
+    console.log(`${operation.action()} ${operation.channels().all()[0].address()}`));
+  if (!document || errors.length > 0) {
+    process.exitCode = 1;
+  }
+}

@@ -102,13 +102,13 @@ class RealmManagementIT {
             assertThat(Caller.dict(admin.result("bondy.contract.schema", realm)))
                     .containsKey("properties");
             assertThat(Caller.list(admin.result("bondy.interface.list")))
-                    .containsExactly(admin.result("bondy.interface.get", "press"));
+                    .contains(admin.result("bondy.interface.get", "press"));
 
             admin.call("bondy.realm.delete", List.of(realm), Map.of("force", true));
             admin.result("bondy.realm.create", definition);
 
             RouterProcess.eventually()
-                    .until(() -> admin.result("bondy.interface.list").equals(List.of()));
+                    .until(() -> admin.result("bondy.contract.list", realm).equals(List.of()));
             admin.call("bondy.realm.delete", List.of(realm), Map.of("force", true));
         }
     }
@@ -851,6 +851,8 @@ class RealmManagementIT {
                 watcher.subscribe("bondy.backup." + topic);
             }
             admin.result("bondy.realm.create", Map.of("uri", "com.kept"));
+            var entry = Map.of("realm", "com.kept", "kind", "topic", "uri", "news");
+            admin.result("bondy.interface.load", Map.of("id", "kept", "entries", List.of(entry)));
             Object file = Caller.dict(admin.result("bondy.backup.create")).get("filename");
             assertThat(watcher.event().args()).containsExactly(file);
             assertThat(watcher.event().args()).containsExactly(file);
@@ -864,6 +866,8 @@ class RealmManagementIT {
             assertThat(watcher.event().args()).containsExactly(file);
             assertThat(Caller.dict(admin.result("bondy.realm.get", "com.kept")))
                     .containsEntry("uri", "com.kept");
+            RouterProcess.eventually()
+                    .until(() -> admin.call("bondy.interface.get", "kept").error() == null);
             assertThat(admin.result("bondy.backup.status")).isEqualTo(Map.of("status", "idle"));
             admin.result("bondy.realm.delete", "com.kept");
         }

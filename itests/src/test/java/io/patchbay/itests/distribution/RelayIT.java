@@ -72,6 +72,31 @@ class RelayIT {
                 : status;
     }
 
+    private static void assertRemoteContractApplies(ManagedRouter local, ManagedRouter remote)
+            throws IOException {
+        var entry =
+                Map.of(
+                        "realm",
+                        ManagedRouter.REALM,
+                        "kind",
+                        "procedure",
+                        "uri",
+                        Greeter.PROCEDURE,
+                        "kwargs_schema",
+                        Map.of("required", List.of("name")));
+        try (Caller admin = remote.admin();
+                Caller caller = local.operator()) {
+            admin.result(
+                    "bondy.interface.load",
+                    Map.of("id", "greeter", "validation", "enforce", "entries", List.of(entry)));
+
+            Caller.Response response = caller.call(Greeter.PROCEDURE);
+
+            assertThat(response.error()).isEqualTo("wamp.error.invalid_argument");
+            assertThat(response.kwargs()).containsEntry("field", "/kwargs/name");
+        }
+    }
+
     @Test
     @Exercises({
         "bondy.router.bridge.add",
@@ -159,6 +184,7 @@ class RelayIT {
                 admin.result(BRIDGE + "update", "core", spec(port));
                 awaitGreeting(edge);
                 assertThat(edge.process().metric("patchbay_relay_up")).isEqualTo(1);
+                assertRemoteContractApplies(edge, core);
                 admin.result(BRIDGE + "remove", "core");
                 assertRejected(admin, "bondy.error.not_found", "name", BRIDGE + "status", "core");
             }

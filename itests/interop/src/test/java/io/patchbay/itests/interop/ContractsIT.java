@@ -29,8 +29,6 @@ class ContractsIT {
     /** Below {@code node_modules}' directory, where the compiler looks for packages. */
     private static final Path FOLDER = Path.of("target/contracts");
 
-    private static final List<String> REALMS = List.of("realm1", RunningRouter.RESTRICTED_REALM);
-
     private static RunningRouter router;
 
     private record Outcome(int exitCode, String output) {
@@ -139,13 +137,13 @@ class ContractsIT {
 
     @Test
     void asyncApiParserAcceptsExport() throws Exception {
-        var operations = new StringBuilder();
-        for (String realm : REALMS) {
-            operations.append(
-                    node("src/test/js/asyncapi.mjs", export("asyncapi", realm)).outputOfSuccess());
-        }
+        Outcome parsed =
+                node(
+                        "src/test/js/asyncapi.mjs",
+                        export("asyncapi", "realm1"),
+                        export("asyncapi", RunningRouter.RESTRICTED_REALM));
 
-        assertThat(operations)
+        assertThat(parsed.outputOfSuccess())
                 .contains(
                         "send todo.add",
                         "receive todo.user.{component1}.changed",
