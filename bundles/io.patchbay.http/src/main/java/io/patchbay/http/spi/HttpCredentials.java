@@ -1,5 +1,6 @@
 package io.patchbay.http.spi;
 
+import io.patchbay.api.auth.BearerTokens;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
@@ -25,9 +26,6 @@ public record HttpCredentials(Dict hello, String secret) {
             new HttpCredentials(Dict.of("authmethods", List.of("anonymous")), "");
 
     private static final String BEARER_SCHEME = "bearer";
-
-    /** The claims that distinguish the access tokens of a realm from other JWTs. */
-    private static final List<String> ACCESS_TOKEN_CLAIMS = List.of("vsn", "auth", "device");
 
     /**
      * Extracts Basic (RFC 7617) or Bearer (RFC 6750) credentials. Uses the client certificate if
@@ -61,19 +59,7 @@ public record HttpCredentials(Dict hello, String secret) {
     public static Optional<HttpCredentials> token(String token) {
         String[] parts = token.split("\\.", -1);
         Map<?, ?> claims = parts.length == 3 ? claims(parts[1]) : Map.of();
-        if (claims.get("authid") instanceof String authid && !claims.containsKey("iss")) {
-            return Optional.of(new HttpCredentials(hello(authid, List.of("ticket")), token));
-        }
-        if (claims.get("sub") instanceof String subject
-                && claims.keySet().containsAll(ACCESS_TOKEN_CLAIMS)) {
-            // A realm without oauth2 may trust another router as an external issuer.
-            return Optional.of(
-                    new HttpCredentials(hello(subject, List.of("oauth2", "jwt")), token));
-        }
-        // The issuer's configuration decides which claim is the authid.
-        return claims.containsKey("iss")
-                ? Optional.of(new HttpCredentials(Dict.of("authmethods", List.of("jwt")), token))
-                : Optional.empty();
+        return BearerTokens.hello(claims).map(hello -> new HttpCredentials(hello, token));
     }
 
     /** Returns credentials for the {@code tls} method if the client presented a certificate. */
