@@ -4,7 +4,7 @@ import static io.patchbay.api.config.SettingsBinder.require;
 
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
-import io.patchbay.http.spi.AllowedOrigins;
+import io.patchbay.api.http.AllowedOrigins;
 
 /** The settings that have the same meaning and default in both HTTP transports. */
 public record EndpointSettings(

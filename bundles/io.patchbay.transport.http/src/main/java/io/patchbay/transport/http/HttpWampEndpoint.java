@@ -13,6 +13,7 @@ import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.RequestHeaders;
+import io.patchbay.http.spi.OriginCheck;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.net.EventLoops;
@@ -118,7 +119,7 @@ final class HttpWampEndpoint implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         List<String> origins = request.header("origin");
-        if (!origins.stream().allMatch(deliveryMode.endpoint().origins()::allows)) {
+        if (!OriginCheck.passes(deliveryMode.endpoint().origins(), origins)) {
             return reject(
                     request, "forbidden_origin", TransportResponses.error(403, "forbidden_origin"));
         }

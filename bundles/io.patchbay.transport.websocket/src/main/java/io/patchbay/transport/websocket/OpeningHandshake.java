@@ -4,6 +4,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.http.spi.OriginCheck;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -65,7 +66,7 @@ record OpeningHandshake(
             HttpResponse response = text(400, "Missing or invalid Sec-WebSocket-Key header");
             return new Rejected(UpgradeError.NO_HANDSHAKE, response);
         }
-        if (!request.header("origin").stream().allMatch(settings.origins()::allows)) {
+        if (!OriginCheck.passes(settings.origins(), request.header("origin"))) {
             return new Rejected(UpgradeError.FORBIDDEN_ORIGIN, text(403, "Origin not allowed"));
         }
         return Subprotocol.choose(tokens(PROTOCOL_HEADER), serializers)

@@ -5,7 +5,7 @@ import static io.patchbay.api.config.SettingsBinder.require;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsFile;
-import io.patchbay.http.spi.AllowedOrigins;
+import io.patchbay.api.http.AllowedOrigins;
 
 import java.time.Duration;
 import java.util.Optional;
