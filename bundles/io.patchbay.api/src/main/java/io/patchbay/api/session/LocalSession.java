@@ -67,6 +67,20 @@ public interface LocalSession extends Session, AutoCloseable {
     /** Returns {@code false} once the session has left its realm or was terminated. */
     boolean isOpen();
 
+    /** Returns a stage that completes once {@link #isOpen} returns {@code false}. */
+    CompletionStage<Void> whenClosed();
+
+    /**
+     * Charges state that the client keeps for this session to the realm's memory budget, until it
+     * is released or the session ends. Must be called on the session's thread.
+     *
+     * @return {@code false}, charging nothing, if the budget refuses it or the session has ended
+     */
+    boolean reserveMemory(long bytes);
+
+    /** Releases bytes of {@link #reserveMemory}. Must be called on the session's thread. */
+    void releaseMemory(long bytes);
+
     /** Leaves the realm. Pending calls fail, and subscriptions and registrations are removed. */
     @Override
     void close();

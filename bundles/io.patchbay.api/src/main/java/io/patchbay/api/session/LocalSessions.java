@@ -15,6 +15,12 @@ import java.util.concurrent.CompletionStage;
 /** An OSGi service of the core that opens in-process sessions. Thread-safe. */
 @ProviderType
 public interface LocalSessions {
+    /**
+     * A key in the {@code hello} of {@link #join}. If it is {@code true}, the session belongs to
+     * one client, not to a pool, and counts toward the session quota of its user.
+     */
+    String DEDICATED = "x_dedicated";
+
     /** Opens a session with the given identity, or returns empty if the realm does not exist. */
     Optional<LocalSession> open(Uri realm, Identity identity);
 
@@ -49,6 +55,27 @@ public interface LocalSessions {
             String signature,
             ConnectionInfo connection,
             Optional<EventLoopExecutor> loop);
+
+    /**
+     * Authenticates a client like {@link #join}, but keeps no session. This suits protocols that
+     * repeat the credentials in every request. The router uses no quota for it, and publishes no
+     * login event.
+     *
+     * @return the identity that a session would have; fails like {@link #join}
+     */
+    default CompletionStage<Identity> authenticate(
+            Uri realm,
+            Dict hello,
+            String signature,
+            ConnectionInfo connection,
+            Optional<EventLoopExecutor> loop) {
+        return join(realm, hello, signature, connection, loop)
+                .thenApply(
+                        session -> {
+                            session.close();
+                            return session.identity();
+                        });
+    }
 
     /**
      * Returns whether this node serves the clients of a realm. It does not while it is isolated

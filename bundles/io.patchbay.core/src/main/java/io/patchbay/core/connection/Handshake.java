@@ -5,6 +5,7 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.connection.HandshakeService.NamedMethod;
 import io.patchbay.core.quota.QuotaExceededException;
@@ -377,7 +378,9 @@ public final class Handshake {
     private void join(Identity authenticated) {
 
         switch (Objects.requireNonNull(login).authorizeJoin(authenticated, hello.details())) {
-            case JoinDecision.Admitted admitted -> admit(admitted.identity());
+            case JoinDecision.Admitted admitted when client.needsSession() ->
+                    admit(admitted.identity());
+            case JoinDecision.Admitted admitted -> completeWithoutSession(admitted.identity());
             case JoinDecision.Redirected redirected -> redirect(redirected, authenticated);
             case Rejected rejection -> reject(rejection);
         }
@@ -401,6 +404,13 @@ public final class Handshake {
     /** Returns the client's name for the authentication method, if it used a dialect. */
     Optional<String> dialect() {
         return offeredName.equals(method) ? Optional.empty() : Optional.of(offeredName);
+    }
+
+    private void completeWithoutSession(Identity identity) {
+        if (!abortUnlessServing()) {
+            recordDuration("success");
+            client.authenticated(identity);
+        }
     }
 
     private void admit(Identity identity) {
@@ -434,7 +444,9 @@ public final class Handshake {
 
     /** Creates the session unless a quota refuses it. */
     private boolean admitOrAbort(Realm joinedRealm, Identity identity) {
-        boolean countsForUser = !client.isInProcess() && !method.equals("anonymous");
+        boolean isPooled =
+                client.isInProcess() && !hello.details().bool(LocalSessions.DEDICATED, false);
+        boolean countsForUser = !isPooled && !method.equals("anonymous");
         SessionQuota quota;
         try {
             quota = joinedRealm.quotas().admit(id, identity, countsForUser, client.loop());

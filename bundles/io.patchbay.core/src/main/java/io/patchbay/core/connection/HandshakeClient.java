@@ -1,5 +1,6 @@
 package io.patchbay.core.connection;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.quota.SessionQuota;
@@ -35,6 +36,14 @@ public interface HandshakeClient {
     default boolean isInProcess() {
         return false;
     }
+
+    /** Returns false if the client only needs its identity. */
+    default boolean needsSession() {
+        return true;
+    }
+
+    /** Completes the handshake of a client that needs no session. */
+    default void authenticated(Identity identity) {}
 
     /** Completes the handshake with WELCOME. */
     void welcome();

@@ -67,6 +67,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
      */
     private final Queue<Runnable> deferred = new ArrayDeque<>(0);
 
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
     private int pauses;
     private volatile boolean hasEnded;
 
@@ -512,6 +514,23 @@ final class LocalClient extends InProcessSession implements LocalSession {
     }
 
     @Override
+    public CompletionStage<Void> whenClosed() {
+        return closed.minimalCompletionStage();
+    }
+
+    @Override
+    public boolean reserveMemory(long bytes) {
+        return !hasEnded && session.tryChargeState(bytes);
+    }
+
+    @Override
+    public void releaseMemory(long bytes) {
+        if (!hasEnded) {
+            session.memory().release(bytes);
+        }
+    }
+
+    @Override
     public void close() {
         session.loop()
                 .execute(
@@ -531,5 +550,6 @@ final class LocalClient extends InProcessSession implements LocalSession {
         sendDeferred();
         subscriptions.clear();
         releaseLoop();
+        closed.complete(null);
     }
 }

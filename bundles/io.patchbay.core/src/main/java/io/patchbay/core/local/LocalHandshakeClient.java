@@ -1,5 +1,6 @@
 package io.patchbay.core.local;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -39,6 +40,11 @@ final class LocalHandshakeClient implements HandshakeClient {
     private final ConnectionInfo connection;
     private final String signature;
     private final CompletableFuture<LocalSession> joined = new CompletableFuture<>();
+    private final CompletableFuture<Identity> authenticated = new CompletableFuture<>();
+
+    /** The one of the two futures that the caller waits for. */
+    private CompletableFuture<?> outcome = joined;
+
     private @Nullable Handshake handshake;
     private @Nullable LocalClient client;
     private boolean signatureSent;
@@ -54,10 +60,17 @@ final class LocalHandshakeClient implements HandshakeClient {
         this.signature = signature;
     }
 
-    /** Starts the handshake. Thread-safe. */
+    /** Starts a handshake that opens a session. Thread-safe. */
     CompletionStage<LocalSession> join(HandshakeService handshakeService, Message.Hello hello) {
         loop.execute(() -> start(handshakeService, hello));
         return joined;
+    }
+
+    /** Starts a handshake that opens no session. Thread-safe. */
+    CompletionStage<Identity> authenticate(HandshakeService handshakeService, Message.Hello hello) {
+        outcome = authenticated;
+        loop.execute(() -> start(handshakeService, hello));
+        return authenticated;
     }
 
     private void start(HandshakeService handshakeService, Message.Hello hello) {
@@ -68,7 +81,7 @@ final class LocalHandshakeClient implements HandshakeClient {
         EventLoopExecutor.Timer deadline =
                 loop.schedule(this::onTimeout, host.limits().helloTimeout());
         handshake = handshakeService.newHandshake(this, hello);
-        joined.whenComplete((session, failure) -> loop.execute(() -> cleanUp(deadline)));
+        outcome.whenComplete((result, failure) -> loop.execute(() -> cleanUp(deadline)));
         try {
             handshake.start();
         } catch (RuntimeException e) {
@@ -103,7 +116,7 @@ final class LocalHandshakeClient implements HandshakeClient {
 
     @Override
     public boolean isEstablishing(Handshake candidate) {
-        return handshake == candidate && !joined.isDone();
+        return handshake == candidate && !outcome.isDone();
     }
 
     /**
@@ -140,13 +153,23 @@ final class LocalHandshakeClient implements HandshakeClient {
     }
 
     @Override
+    public boolean needsSession() {
+        return outcome == joined;
+    }
+
+    @Override
+    public void authenticated(Identity identity) {
+        authenticated.complete(identity);
+    }
+
+    @Override
     public void welcome() {
         joined.complete(Objects.requireNonNull(client));
     }
 
     @Override
     public void abort(Uri reason, String text) {
-        if (joined.completeExceptionally(new WampException(reason, Payload.of(text)))) {
+        if (outcome.completeExceptionally(new WampException(reason, Payload.of(text)))) {
             host.counters().aborted(reason);
         }
     }
@@ -161,6 +184,6 @@ final class LocalHandshakeClient implements HandshakeClient {
                         + "; rejecting the session",
                 null,
                 cause);
-        joined.completeExceptionally(cause);
+        outcome.completeExceptionally(cause);
     }
 }

@@ -72,6 +72,18 @@ public final class LocalRealmSessions implements LocalSessions {
     }
 
     @Override
+    public CompletionStage<Identity> authenticate(
+            Uri realm,
+            Dict hello,
+            String signature,
+            ConnectionInfo connection,
+            Optional<EventLoopExecutor> requestedLoop) {
+        Dict details = hello.with("roles", ROLES);
+        return new LocalHandshakeClient(host, requestedLoop.orElse(loop), connection, signature)
+                .authenticate(handshakeService, new Message.Hello(realm, details));
+    }
+
+    @Override
     public boolean isServing(Uri realm) {
         return handshakeService.gate().refusal(realm).isEmpty();
     }

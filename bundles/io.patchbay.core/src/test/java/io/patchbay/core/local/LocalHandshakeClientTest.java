@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -116,6 +117,40 @@ class LocalHandshakeClientTest {
         assertRejected(join("anonymous", ""), WampError.SYSTEM_SHUTDOWN);
     }
 
+    @Test
+    void authenticatesWithoutSession() {
+        kit.handshakeService().add("ticket", ScriptedAuth.challenging("anonymous"));
+
+        assertThat(authenticate("secret").join().authid()).isEqualTo("joe");
+        assertRejected(authenticate("guess"), WampError.AUTHENTICATION_FAILED);
+        assertThat(kit.realm().sessionCount()).isZero();
+    }
+
+    @Test
+    void reportsEndOfSessionAndThenReservesNoMemory() {
+        LocalSession session = join("anonymous", "").join();
+        assertThat(session.reserveMemory(100_000)).isTrue();
+        assertThat(session.reserveMemory(1L << 50)).isFalse();
+        assertThat(session.whenClosed().toCompletableFuture()).isNotDone();
+
+        session.close();
+        kit.settle();
+
+        assertThat(session.whenClosed().toCompletableFuture()).isCompleted();
+        assertThat(session.reserveMemory(1)).isFalse();
+    }
+
+    private CompletableFuture<Identity> authenticate(String signature) {
+        Dict hello = Dict.of("authid", "joe").with("authmethods", List.of("ticket"));
+        Uri realm = Uri.of(RouterKit.REALM);
+        var identity =
+                kit.localSessions()
+                        .authenticate(realm, hello, signature, TestClient.local(), Optional.empty())
+                        .toCompletableFuture();
+        kit.settle();
+        return identity;
+    }
+
     private CompletableFuture<LocalSession> join(String method, String signature) {
         Dict hello = Dict.of("authid", "joe").with("authmethods", List.of(method));
         return join(Uri.of(RouterKit.REALM), hello, signature);
@@ -130,7 +165,7 @@ class LocalHandshakeClientTest {
         return joining;
     }
 
-    private static void assertRejected(CompletableFuture<LocalSession> joining, Uri reason) {
+    private static void assertRejected(CompletableFuture<?> joining, Uri reason) {
         assertThatThrownBy(joining::join)
                 .isInstanceOf(CompletionException.class)
                 .cause()
