@@ -8,6 +8,7 @@ import io.patchbay.api.config.SettingsFile;
 import io.patchbay.support.http.CorsPolicy;
 import io.patchbay.wamp.Uri;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,12 @@ record LoginEndpointsSettings(
                 @Description(
                         "For `oauth2`, the public URL of the base path. If empty, it is"
                                 + " derived from the request.")
-                Optional<String> issuer) {
+                Optional<String> issuer,
+        @Setting(key = "resources")
+                @Description(
+                        "For `oauth2`, comma-separated URLs that clients may name as `resource`,"
+                                + " besides those at the issuer's origin.")
+                List<String> resources) {
 
     LoginEndpointsSettings {
         require(
@@ -60,7 +66,12 @@ record LoginEndpointsSettings(
     }
 
     /** Returns the equivalent {@code security} object of an API specification. */
-    Map<String, String> security() {
-        return issuer.map(url -> Map.of("issuer", url)).orElseGet(Map::of);
+    Map<String, Object> security() {
+        var security = new HashMap<String, Object>();
+        issuer.ifPresent(url -> security.put("issuer", url));
+        if (!resources.isEmpty()) {
+            security.put("resources", resources);
+        }
+        return security;
     }
 }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /**
  * The authorization endpoint, which authenticates a user and issues an authorization code to the
@@ -32,6 +33,9 @@ record AuthorizationEndpoint(
         Uri realm, AccessTokens tokens, PasswordAuthenticator authenticator, EndpointPaths paths)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizationEndpoint.class);
+
+    private static final Pattern LOOPBACK_PORT =
+            Pattern.compile("^(http://(?:127\\.0\\.0\\.1|\\[::1]|localhost)):\\d{1,5}(?=/|\\z)");
 
     /** The validated target of an authorization response. */
     private record Redirect(String client, String uri, String issuer, String state) {
@@ -67,6 +71,7 @@ record AuthorizationEndpoint(
                     isPost ? OAuthHttpMessages.parseForm(request) : new Fields(request.query());
             Redirect redirect = validateRedirect(fields, request);
             try {
+                paths.checkResource(fields.get("resource"), redirect.issuer());
                 CodeBinding binding = parseBinding(fields, redirect.uri());
                 return isPost
                         ? login(redirect, binding, fields, request)
@@ -88,15 +93,19 @@ record AuthorizationEndpoint(
         String uri = fields.require("redirect_uri");
         Optional<AccountInfo> client =
                 tokens.accountInfo(realm, id)
-                        .filter(
-                                account ->
-                                        account.isClient() && account.redirectUris().contains(uri));
+                        .filter(account -> account.isClient() && isRegistered(account, uri));
         if (client.isEmpty()) {
             throw OAuthException.invalidRequest(
                     "unknown client, or 'redirect_uri' is not registered for the client");
         }
         String issuer = paths.issuer(request, EndpointPaths.AUTHORIZE);
         return new Redirect(client.get().username(), uri, issuer, fields.get("state"));
+    }
+
+    /** A loopback URI that is registered without a port allows any (RFC 8252, section 7.3). */
+    private static boolean isRegistered(AccountInfo client, String uri) {
+        return client.redirectUris().contains(uri)
+                || client.redirectUris().contains(LOOPBACK_PORT.matcher(uri).replaceFirst("$1"));
     }
 
     private static CodeBinding parseBinding(Fields fields, String redirectUri) {

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  *
  * @param fixedIssuer the configured issuer. If empty, the issuer is the URL of the base path as the
  *     client addressed it, which matches the URL from which the client fetched the metadata
+ * @param resources the URLs outside the issuer's origin for which tokens may be requested
  */
-record EndpointPaths(String fixedIssuer, String token, String revoke) {
+record EndpointPaths(String fixedIssuer, String token, String revoke, List<String> resources) {
     static final String AUTHORIZE = "/oauth/authorize";
     static final String INTROSPECT = "/oauth/introspect";
     static final String JWKS = "/oauth/jwks";
@@ -37,6 +38,23 @@ record EndpointPaths(String fixedIssuer, String token, String revoke) {
                 isPrefix ? path.subList(relative.size(), path.size()) : path.subList(0, baseLength);
         return request.target().origin()
                 + base.stream().map(segment -> "/" + segment).collect(Collectors.joining());
+    }
+
+    /**
+     * Checks the resource indicator of a request (RFC 8707), if it has one. The audience of every
+     * token is the realm, so a foreign server that names this issuer must not be given any.
+     *
+     * @throws OAuthException if the resource does not belong to the realm
+     */
+    void checkResource(String resource, String issuer) {
+        int pathStart = issuer.indexOf('/', issuer.indexOf("://") + "://".length());
+        String origin = (pathStart < 0 ? issuer : issuer.substring(0, pathStart)) + "/";
+        boolean hasSameOrigin = (resource + "/").regionMatches(true, 0, origin, 0, origin.length());
+        if (!resource.isEmpty() && !hasSameOrigin && !resources.contains(resource)) {
+            throw OAuthException.of(
+                    "invalid_target",
+                    "'resource' is neither at the issuer's origin nor in its setting resources");
+        }
     }
 
     private static List<String> segments(String path) {

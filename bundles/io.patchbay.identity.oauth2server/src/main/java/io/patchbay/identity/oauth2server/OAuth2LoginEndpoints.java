@@ -45,7 +45,8 @@ public final class OAuth2LoginEndpoints implements LoginEndpoints {
                 new EndpointPaths(
                         issuer(security),
                         path(security, TOKEN_PATH, "/oauth/token"),
-                        path(security, REVOKE_PATH, "/oauth/revoke"));
+                        path(security, REVOKE_PATH, "/oauth/revoke"),
+                        resources(security));
         var clients = new ClientAuthenticator(realm, tokens, authenticator);
         var tokenEndpoints = new TokenEndpoints(realm, tokens, authenticator, clients);
         var endpoints = new LinkedHashMap<String, HttpHandler>();
@@ -72,6 +73,14 @@ public final class OAuth2LoginEndpoints implements LoginEndpoints {
         }
         throw new IllegalArgumentException(
                 "'issuer' is not an http or https URL without query, fragment and trailing slash");
+    }
+
+    private static List<String> resources(Map<String, ?> security) {
+        return switch (security.get("resources")) {
+            case null -> List.of();
+            case List<?> urls -> urls.stream().map(String::valueOf).toList();
+            default -> throw new IllegalArgumentException("'resources' is not a list of URLs");
+        };
     }
 
     private static String path(Map<String, ?> security, String key, String defaultPath) {

@@ -32,8 +32,7 @@ record TokenEndpoints(
     HttpHandler token(EndpointPaths paths) {
         return forClient(
                 (client, request) ->
-                        issueTokens(client, paths.issuer(request, paths.token()), request)
-                                .thenApply(TokenEndpoints::toResponse));
+                        issueTokens(client, paths, request).thenApply(TokenEndpoints::toResponse));
     }
 
     /** Creates an endpoint that accepts only POST requests from identified clients. */
@@ -46,8 +45,10 @@ record TokenEndpoints(
     }
 
     private CompletionStage<Optional<TokenResponse>> issueTokens(
-            Client caller, String issuer, HttpRequest request) {
+            Client caller, EndpointPaths paths, HttpRequest request) {
         Fields form = parseForm(request);
+        String issuer = paths.issuer(request, paths.token());
+        paths.checkResource(form.get("resource"), issuer);
         String client = caller.id();
         var options = new TokenOptions(issuer, form.scopes());
         return switch (form.require("grant_type")) {

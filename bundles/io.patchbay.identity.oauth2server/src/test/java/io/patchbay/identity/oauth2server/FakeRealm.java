@@ -105,7 +105,13 @@ final class FakeRealm implements AccessTokens {
         boolean isOwner = name.equals("jane");
         boolean isPublic = name.equals("spa") || isOwner;
         return isPublic || PASSWORDS.containsKey(name)
-                ? Optional.of(new AccountInfo(name, !isOwner, isPublic, isOwner, List.of(REDIRECT)))
+                ? Optional.of(
+                        new AccountInfo(
+                                name,
+                                !isOwner,
+                                isPublic,
+                                isOwner,
+                                List.of(REDIRECT, "http://127.0.0.1/back")))
                 : Optional.empty();
     }
 

@@ -39,7 +39,7 @@ class OAuth2LoginEndpointsTest {
     private final FakeRealm realm = new FakeRealm();
     private Map<String, HttpHandler> endpoints = endpoints(Map.of("token_path", TOKEN));
 
-    private Map<String, HttpHandler> endpoints(Map<String, String> security) {
+    private Map<String, HttpHandler> endpoints(Map<String, ?> security) {
         return new OAuth2LoginEndpoints(realm, realm.sessions())
                 .endpoints(Uri.of("shop"), security);
     }
@@ -192,6 +192,43 @@ class OAuth2LoginEndpointsTest {
     void rejectsInvalidIssuer(String issuer) {
         assertThatThrownBy(() -> endpoints(Map.of("issuer", issuer)))
                 .hasMessageContaining("'issuer'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://localhost, true",
+        "http://localhost/mcp, true",
+        "https://listed.test/mcp, true",
+        "https://listed.test/other, false",
+        "http://localhost.evil.test/mcp, false",
+        "http://localhost@evil.test/, false",
+        "http://localhost:81/mcp, false"
+    })
+    void issuesNothingForForeignResource(String resource, boolean isOwn) {
+        endpoints = endpoints(Map.of("resources", List.of("https://listed.test/mcp")));
+        String field = "&resource=" + resource;
+
+        HttpResponse token = post("/oauth/token", "app:a b", CLIENT_GRANT + field);
+        HttpResponse redirect =
+                post("/oauth/authorize", "", AUTHORIZATION + "&password=secret" + field);
+
+        assertThat(body(token)).contains(isOwn ? "access_token" : "invalid_target");
+        assertThat(redirect.headers().get("location").getFirst())
+                .contains(isOwn ? "?code=" : "?error=invalid_target");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://127.0.0.1:49152/back, true",
+        "http://127.0.0.1:49152/other, false",
+        "http://127.0.0.1:1@evil.test/back, false",
+        "https://app.test:8443/back, false"
+    })
+    void allowsAnyPortOnlyInLoopbackRedirect(String uri, boolean isAllowed) {
+        String form = AUTHORIZATION.replace(FakeRealm.REDIRECT, uri) + "&password=secret";
+
+        assertThat(post("/oauth/authorize", "", form).headers().containsKey("location"))
+                .isEqualTo(isAllowed);
     }
 
     @Test

@@ -55,6 +55,7 @@ final class FieldNameValidator {
                                     "flow",
                                     "token_path",
                                     "revoke_token_path",
+                                    "resources",
                                     "issuer",
                                     "provider",
                                     "description"),
