@@ -62,6 +62,7 @@
     <module>io.patchbay.gateway.rest</module>
     <module>io.patchbay.metrics</module>
     <module>io.patchbay.tracing</module>
+    <module>io.patchbay.mcp</module>
     <module>io.patchbay.store</module>
     <module>io.patchbay.cluster</module>
     <module>io.patchbay.bridge</module>

@@ -45,6 +45,7 @@ nav:
       - Applications:
           - Building an application: guides/applications.md
           - Contracts: guides/contracts.md
+          - Model Context Protocol: guides/mcp.md
           - Resuming after a disconnect: guides/resuming.md
           - Testing with a router: guides/testing.md
       - HTTP and REST:

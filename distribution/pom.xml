@@ -111,6 +111,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.console</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.tracing</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.mcp</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.metrics</artifactId></dependency>
 
     <!-- system/: used only by "patchbay import" -->

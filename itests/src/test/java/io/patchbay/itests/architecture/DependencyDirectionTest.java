@@ -2,6 +2,7 @@ package io.patchbay.itests.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.onlyDependOnClassesThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -113,6 +114,7 @@ class DependencyDirectionTest {
                     "io.patchbay.gateway.rest",
                     "io.patchbay.metrics",
                     "io.patchbay.tracing",
+                    "io.patchbay.mcp",
                     "io.patchbay.traffic",
                     "io.patchbay.contracts",
                     "io.patchbay.store",
@@ -186,6 +188,20 @@ class DependencyDirectionTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.patchbay.core..");
+
+    @ArchTest
+    static final ArchRule mcpUsesOnlyThePublicApi =
+            classes()
+                    .that(resideInAPackage("io.patchbay.mcp.."))
+                    .should(
+                            onlyDependOnClassesThat(
+                                    resideOutsideOfPackage("io.patchbay..")
+                                            .or(
+                                                    packages(
+                                                            ANNOTATIONS,
+                                                            WAMP,
+                                                            API,
+                                                            "io.patchbay.mcp"))));
 
     @ArchTest
     static final ArchRule nettyStaysInTransports =

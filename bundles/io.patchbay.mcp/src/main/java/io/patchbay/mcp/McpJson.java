@@ -1,0 +1,133 @@
+package io.patchbay.mcp;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+
+import io.modelcontextprotocol.json.McpJsonMapper;
+import io.modelcontextprotocol.json.jackson2.JacksonMcpJsonMapper;
+import io.modelcontextprotocol.spec.McpError;
+import io.modelcontextprotocol.spec.McpSchema;
+import io.modelcontextprotocol.spec.McpSchema.CallToolResult;
+import io.modelcontextprotocol.spec.McpSchema.ErrorCodes;
+import io.modelcontextprotocol.spec.McpSchema.JSONRPCMessage;
+import io.modelcontextprotocol.spec.McpSchema.JSONRPCRequest;
+import io.modelcontextprotocol.spec.McpSchema.JSONRPCResponse;
+import io.modelcontextprotocol.spec.McpSchema.Tool;
+
+import org.jspecify.annotations.Nullable;
+
+import reactor.core.publisher.Mono;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+
+/** Reads and writes the JSON of MCP messages, with limits for what clients send. Thread-safe. */
+final class McpJson {
+    static final String MEDIA_TYPE = "application/json";
+
+    private static final int MAX_DEPTH = 64;
+    private static final int MAX_TOKENS = 100_000;
+
+    /** The estimated heap size of the objects for one token, which are copied while parsing. */
+    private static final int TOKEN_BYTES = 160;
+
+    /** Does not canonicalize member names, because the table would retain those of clients. */
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder()
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder()
+                                    .maxNestingDepth(MAX_DEPTH)
+                                    .maxTokenCount(MAX_TOKENS)
+                                    .build())
+                    .build();
+
+    static final McpJsonMapper MAPPER =
+            new JacksonMcpJsonMapper(
+                    new ObjectMapper(FACTORY)
+                            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS));
+
+    private McpJson() {}
+
+    /** Loads the classes of the mapper and of Reactor, which would stall an event loop. */
+    static void warmUp() {
+        var request = new JSONRPCRequest(McpSchema.METHOD_PING, 1, Map.of());
+        Mono.just(request).map(McpJson::write).map(McpJson::parse).subscribe();
+        write(Tool.builder("tool", Map.of("type", "object")).build());
+        write(JSONRPCResponse.result(1, CallToolResult.builder().addTextContent("text").build()));
+    }
+
+    /** Returns an upper estimate of the heap size of a parsed message. */
+    static long estimateBytes(byte[] json) {
+        long tokens = 1;
+        for (byte b : json) {
+            if (b == ',' || b == ':' || b == '{' || b == '[') {
+                tokens++;
+            }
+        }
+        return 2L * json.length + Math.min(tokens, MAX_TOKENS) * TOKEN_BYTES;
+    }
+
+    /**
+     * @throws HttpRejection if the body is not a single JSON-RPC message
+     */
+    static JSONRPCMessage parse(byte[] body) {
+        try {
+            JSONRPCMessage message =
+                    McpSchema.deserializeJsonRpcMessage(MAPPER, new String(body, UTF_8));
+            if (McpSchema.JSONRPC_VERSION.equals(message.jsonrpc())) {
+                return message;
+            }
+        } catch (MismatchedInputException | RuntimeException e) {
+            throw new HttpRejection(
+                    400, "expected one JSON-RPC message, not a batch or other value");
+        } catch (IOException e) {
+            throw new HttpRejection(
+                    400,
+                    ErrorCodes.PARSE_ERROR,
+                    "expected JSON with at most %d levels and %d tokens"
+                            .formatted(MAX_DEPTH, MAX_TOKENS));
+        }
+        throw new HttpRejection(400, "expected JSON-RPC 2.0");
+    }
+
+    /** Returns the value if it is an object, or else an empty one. */
+    static Map<?, ?> object(@Nullable Object value) {
+        return value instanceof Map<?, ?> members ? members : Map.of();
+    }
+
+    /**
+     * @throws McpError if the parameter is not a string
+     */
+    static String requireString(Map<?, ?> params, String name) {
+        if (params.get(name) instanceof String value) {
+            return value;
+        }
+        throw invalidParams("'" + name + "' must be a string");
+    }
+
+    static McpError invalidParams(String message) {
+        return McpError.builder(ErrorCodes.INVALID_PARAMS).message(message).build();
+    }
+
+    /** Writes a value on one line. Byte arrays become Base64. */
+    static byte[] write(Object value) {
+        try {
+            return MAPPER.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static String text(Object value) {
+        return new String(write(value), UTF_8);
+    }
+}

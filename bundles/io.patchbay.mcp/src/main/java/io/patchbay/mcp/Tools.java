@@ -1,0 +1,217 @@
+package io.patchbay.mcp;
+
+import io.modelcontextprotocol.server.McpAsyncServerExchange;
+import io.modelcontextprotocol.spec.McpError;
+import io.modelcontextprotocol.spec.McpSchema.CallToolResult;
+import io.modelcontextprotocol.spec.McpSchema.ProgressNotification;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
+import io.patchbay.mcp.Offers.OfferedTool;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeLimitException;
+
+import org.jspecify.annotations.Nullable;
+
+import reactor.core.publisher.Mono;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The handlers of {@code tools/*}. A tool call is a WAMP call of the client's session. */
+record Tools(EndpointContext context) {
+    private static final int MAX_PROGRESS_LENGTH = 4096;
+    private static final int MAX_TRACE_LENGTH = 512;
+
+    private static final Uri INVALID_RESULT = Uri.of("bondy.error.invalid_result");
+
+    /** The required members of each type of content block. */
+    private static final Map<String, List<String>> CONTENT_MEMBERS =
+            Map.of(
+                    "text", List.of("text"),
+                    "image", List.of("data", "mimeType"),
+                    "audio", List.of("data", "mimeType"),
+                    "resource", List.of("resource"),
+                    "resource_link", List.of("uri", "name"));
+
+    private static final List<Uri> RETRYABLE =
+            List.of(
+                    WampError.UNAVAILABLE,
+                    WampError.NO_AVAILABLE_CALLEE,
+                    WampError.NO_SUCH_PROCEDURE,
+                    WampError.TIMEOUT,
+                    WampException.QUOTA_EXCEEDED);
+
+    Mono<Map<String, Object>> list(McpRequest request) {
+        return request.page(
+                        context.offers().tools(),
+                        tool -> request.isAllowed(Action.CALL, tool.procedure(), MatchPolicy.EXACT))
+                .map(page -> page.toResult("tools", OfferedTool::description));
+    }
+
+    Mono<Object> call(McpRequest request) {
+        String name = McpJson.requireString(request.params(), "name");
+
+        Payload payload = context.offers().arguments().toPayload(request.params().get("arguments"));
+        OfferedTool tool = context.offers().findTool(name).orElseThrow(Tools::unknownTool);
+        Map<?, ?> meta = McpJson.object(request.params().get("_meta"));
+        Object token = meta.get("progressToken");
+        Dict options = options(meta, request.http());
+        LocalSession.ProgressHandler progress = (details, part) -> {};
+        if (isProgressToken(token) && EventStream.isAcceptedBy(request.http())) {
+            options = options.with("receive_progress", true);
+            progress =
+                    new ProgressForwarder(
+                            request.exchange(), Objects.requireNonNull(token), context);
+        }
+        LocalSession.Call call =
+                request.wamp().startCall(tool.procedure(), options, payload, progress);
+        return McpRequest.await(call.result())
+                .doOnCancel(call::cancel)
+                .map(result -> success(tool, result.payload().decoded()))
+                .onErrorResume(WampException.class, error -> failure(request, tool, error))
+                .onErrorResume(
+                        DecodeLimitException.class,
+                        tooLarge -> Mono.just(error(WampError.PAYLOAD_SIZE_EXCEEDED, "")));
+    }
+
+    private static boolean isProgressToken(@Nullable Object token) {
+        return token instanceof Number
+                || (token instanceof String text && text.length() <= MAX_PROGRESS_LENGTH);
+    }
+
+    private static McpError unknownTool() {
+        return McpJson.invalidParams("the tool is unknown");
+    }
+
+    private Dict options(Map<?, ?> meta, HttpRequest http) {
+        Dict options = Dict.of("timeout", context.settings().callTimeout().toMillis());
+        for (String name : List.of("traceparent", "tracestate")) {
+            String value =
+                    meta.get(name) instanceof String text
+                            ? text
+                            : String.join(",", http.header(name));
+            if (!value.isEmpty() && value.length() <= MAX_TRACE_LENGTH) {
+                options = options.with("_" + name, value);
+            }
+        }
+        return options;
+    }
+
+    private Object success(OfferedTool tool, Payload result) {
+        if (tool.returnsContent()) {
+            return content(result);
+        }
+        Map<String, Object> object = context.offers().arguments().toObject(result);
+        return CallToolResult.builder()
+                .addTextContent(McpJson.text(object))
+                .structuredContent(object)
+                .build();
+    }
+
+    /** Passes the blocks on unchanged, except that binary values become Base64. */
+    private static Object content(Payload result) {
+        return result.args().stream().allMatch(Tools::isContentBlock)
+                ? Map.of("content", result.args())
+                : error(INVALID_RESULT, "expected MCP content blocks");
+    }
+
+    private static boolean isContentBlock(@Nullable Object value) {
+        Map<?, ?> block = McpJson.object(value);
+        List<String> required = CONTENT_MEMBERS.get(String.valueOf(block.get("type")));
+        return required != null && block.keySet().containsAll(required);
+    }
+
+    /** A tool that the client may not call looks like one that does not exist. */
+    private Mono<CallToolResult> failure(
+            McpRequest request, OfferedTool tool, WampException error) {
+        Mono<Boolean> isVisible =
+                error.error().equals(WampError.NOT_AUTHORIZED)
+                        ? request.isAllowed(Action.CALL, tool.procedure(), MatchPolicy.EXACT)
+                        : Mono.just(true);
+        return isVisible
+                .filter(visible -> visible)
+                .map(visible -> error(error.error(), describe(context, error.payload().decoded())))
+                .switchIfEmpty(Mono.error(Tools::unknownTool));
+    }
+
+    private static CallToolResult error(Uri error, String details) {
+        return CallToolResult.builder()
+                .isError(true)
+                .addTextContent(details.isEmpty() ? error.toString() : error + ": " + details)
+                .meta(
+                        Map.of(
+                                "io.patchbay/error", error.toString(),
+                                "io.patchbay/retryable", RETRYABLE.contains(error)))
+                .build();
+    }
+
+    /** Returns a single string as it is, and any other payload as JSON. */
+    private static String describe(EndpointContext context, Payload payload) {
+        if (payload.count() == 0) {
+            return "";
+        }
+        boolean isSingle = payload.args().size() == 1 && !payload.hasKwargs();
+        return isSingle && payload.args().getFirst() instanceof String text
+                ? text
+                : McpJson.text(context.offers().arguments().toObject(payload));
+    }
+
+    /**
+     * Sends progressive results as progress notifications. The keyword arguments {@code progress},
+     * {@code total} and {@code message} have their MCP meaning.
+     */
+    private static final class ProgressForwarder implements LocalSession.ProgressHandler {
+        private final McpAsyncServerExchange exchange;
+        private final Object token;
+        private final EndpointContext context;
+        private double last = Double.NEGATIVE_INFINITY;
+
+        ProgressForwarder(McpAsyncServerExchange exchange, Object token, EndpointContext context) {
+            this.exchange = exchange;
+            this.token = token;
+            this.context = context;
+        }
+
+        @Override
+        public void onProgress(Dict details, Payload part) {
+            Payload decoded;
+            try {
+                decoded = part.decoded();
+            } catch (DecodeLimitException e) {
+                context.metrics().dropped.increment();
+                return;
+            }
+            Map<String, Object> kwargs = decoded.kwargs();
+            // MCP requires the value to increase with each notification.
+            last =
+                    finite(kwargs.get("progress"))
+                            .filter(value -> value > last)
+                            .orElse(Math.max(last, 0) + 1);
+            String message =
+                    kwargs.get("message") instanceof String text
+                            ? text
+                            : describe(context, decoded);
+            var notification =
+                    ProgressNotification.builder(token, last)
+                            .message(
+                                    message.substring(
+                                            0, Math.min(message.length(), MAX_PROGRESS_LENGTH)));
+            finite(kwargs.get("total")).ifPresent(notification::total);
+            exchange.progressNotification(notification.build()).subscribe();
+        }
+
+        private static Optional<Double> finite(@Nullable Object value) {
+            return value instanceof Number number && Double.isFinite(number.doubleValue())
+                    ? Optional.of(number.doubleValue())
+                    : Optional.empty();
+        }
+    }
+}
