@@ -6,23 +6,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.PluginJar;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tests webhook delivery across outages of the web server, the router and the connector. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BridgeIT {
     private static final String CONNECTOR = "io.patchbay.bridge.webhook";
 
-    @TempDir private Path folder;
+    private static final RouterProcess router = new RouterProcess();
+    private static WebhookServer server;
 
-    private RouterProcess router(WebhookServer server) throws IOException {
-        RouterProcess router = RouterProcess.in(folder).withDeployed(CONNECTOR, "webhook");
+    @BeforeAll
+    static void start() throws IOException {
+        server = new WebhookServer();
+        router.withDeployed(CONNECTOR, "webhook");
         Files.writeString(
                 router.etc("bridges.json"),
                 """
@@ -36,42 +44,54 @@ class BridgeIT {
                      "value": "{{event.args |> head}}", "options": {"encoding": "string"}}}]}
                 """
                         .formatted(server.url()));
-        return router.start();
+        router.start();
     }
 
-    @Test
-    void deliversAcknowledgedEventsAfterServerAndRouterOutage() throws Exception {
-        try (var server = new WebhookServer();
-                RouterProcess router = router(server)) {
-            var acknowledged = new ArrayList<String>();
-            try (var publisher = new NumberPublisher(router)) {
-                publisher.publish(0, 100);
-                server.respondWith(503);
-                publisher.publish(100, 400);
-                acknowledged.addAll(publisher.acknowledged());
-            }
-            router.kill();
-            router.start();
-            try (var publisher = new NumberPublisher(router)) {
-                publisher.publish(500, 100);
-                server.respondWith(204);
-                publisher.publish(600, 100);
-                acknowledged.addAll(publisher.acknowledged());
-            }
-
-            eventually().until(() -> server.bodies().containsAll(acknowledged));
-
-            assertThat(acknowledged).hasSize(700);
-            NumberPublisher.assertInOrder(server.bodies());
-            assertThat(server.hooks().stream().map(WebhookServer.Hook::id).distinct()).hasSize(700);
+    @AfterAll
+    static void stop() {
+        try {
+            router.close();
+        } finally {
+            server.close();
         }
+    }
+
+    @BeforeEach
+    void resetServer() {
+        server.respondWith(204);
+        server.hooks().clear();
+    }
+
+    /** Runs first, because the restart may deliver the events of an earlier test again. */
+    @Test
+    @Order(1)
+    void deliversAcknowledgedEventsAfterServerAndRouterOutage() throws Exception {
+        var acknowledged = new ArrayList<String>();
+        try (var publisher = new NumberPublisher(router)) {
+            publisher.publish(0, 100);
+            server.respondWith(503);
+            publisher.publish(100, 400);
+            acknowledged.addAll(publisher.acknowledged());
+        }
+        router.kill();
+        router.start();
+        try (var publisher = new NumberPublisher(router)) {
+            publisher.publish(500, 100);
+            server.respondWith(204);
+            publisher.publish(600, 100);
+            acknowledged.addAll(publisher.acknowledged());
+        }
+
+        eventually().until(() -> server.bodies().containsAll(acknowledged));
+
+        assertThat(acknowledged).hasSize(700);
+        NumberPublisher.assertInOrder(server.bodies());
+        assertThat(server.hooks().stream().map(WebhookServer.Hook::id).distinct()).hasSize(700);
     }
 
     @Test
     void redeploysConnectorUnderLoadWithoutLoss() throws Exception {
-        try (var server = new WebhookServer();
-                RouterProcess router = router(server);
-                var publisher = new NumberPublisher(router)) {
+        try (var publisher = new NumberPublisher(router)) {
             var stopped = new AtomicBoolean();
             Thread load = publisher.publishUntil(stopped);
             eventually().until(() -> server.hooks().size() > 50);

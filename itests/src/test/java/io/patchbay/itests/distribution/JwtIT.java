@@ -20,15 +20,15 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -43,7 +43,35 @@ class JwtIT {
               "sources": [{"usernames": "all", "authmethod": "jwt", "cidr": "127.0.0.0/8"}]}]
             """;
 
-    @TempDir private Path folder;
+    private static final RouterProcess router = new RouterProcess();
+
+    /** The issuer that is configured at startup, without the URL of its keys. */
+    private static HttpServer discovered;
+
+    private static ECKey discoveredKey;
+
+    @BeforeAll
+    static void start() throws Exception {
+        discoveredKey = key("k1");
+        discovered = startIssuer(discoveredKey);
+        String settings =
+                """
+                issuer = %s
+                audience = router
+                realms = com.acme
+                roles.claim = roles
+                """
+                        .formatted(baseUrl(discovered));
+        router.withConfig("realms.json", REALMS)
+                .withConfig("io.patchbay.auth.jwt-discovered.cfg", settings)
+                .start();
+    }
+
+    @AfterAll
+    static void stop() {
+        router.close();
+        discovered.stop(0);
+    }
 
     private static ECKey key(String kid) throws Exception {
         return new ECKeyGenerator(Curve.P_256).keyID(kid).generate();
@@ -118,9 +146,7 @@ class JwtIT {
     void acceptsTokenOfTrustedIssuerWithItsRoles() throws Exception {
         ECKey key = key("k1");
         HttpServer server = startIssuer(key);
-        try (RouterProcess router = RouterProcess.in(folder)) {
-            Files.writeString(router.etc("realms.json"), REALMS);
-            router.start();
+        try {
             int port = router.port("rawsocket-default");
             Files.writeString(
                     router.etc("io.patchbay.auth.jwt-test.cfg"),
@@ -148,28 +174,12 @@ class JwtIT {
 
     @Test
     void discoversJwksUrl() throws Exception {
-        ECKey key = key("k1");
-        HttpServer server = startIssuer(key);
-        try (RouterProcess router = RouterProcess.in(folder)) {
-            Files.writeString(router.etc("realms.json"), REALMS);
-            Files.writeString(
-                    router.etc("io.patchbay.auth.jwt-test.cfg"),
-                    """
-                    issuer = %s
-                    audience = router
-                    realms = com.acme
-                    roles.claim = roles
-                    """
-                            .formatted(baseUrl(server)));
-            router.start();
-            int port = router.port("rawsocket-default");
-            String token = token(key, baseUrl(server));
+        int port = router.port("rawsocket-default");
+        String token = token(discoveredKey, baseUrl(discovered));
 
-            eventually().until(() -> (long) authenticate(port, token).get(0) == Wamp.WELCOME);
+        eventually().until(() -> (long) authenticate(port, token).get(0) == Wamp.WELCOME);
 
-            assertThat(authenticate(port, token(key)).get(2)).isEqualTo(Wamp.AUTHENTICATION_FAILED);
-        } finally {
-            server.stop(0);
-        }
+        assertThat(authenticate(port, token(discoveredKey)).get(2))
+                .isEqualTo(Wamp.AUTHENTICATION_FAILED);
     }
 }

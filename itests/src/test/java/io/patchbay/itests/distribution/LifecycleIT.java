@@ -10,8 +10,13 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -26,34 +31,52 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Tests startup and shutdown of the router. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LifecycleIT {
     private static final String PROCEDURE = "com.example.slow";
 
+    /** For the tests that need a running router with the default configuration. */
+    private static RouterProcess shared;
+
+    private static Path classLoadLog;
+
     @TempDir private Path folder;
 
+    @BeforeAll
+    static void start(@TempDir Path sharedFolder) throws IOException {
+        classLoadLog = sharedFolder.resolve("classes.txt");
+        shared = RouterProcess.in(sharedFolder, "-Xlog:class+load:file=" + classLoadLog);
+        shared.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        shared.close();
+    }
+
+    /** Runs last, because it stops the shared router. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void drainsCallsBeforeShutdown() throws Exception {
-        try (var router = RouterProcess.in(folder).start()) {
-            int port = router.port("rawsocket-default");
-            try (var callee = Client.overRawSocket(port, Format.MSGPACK);
-                    var caller = Client.overRawSocket(port, Format.JSON)) {
-                callee.register(PROCEDURE);
-                caller.request(Wamp.CALL, Map.of(), PROCEDURE);
-                Object invocation = callee.expect(Wamp.INVOCATION).get(1);
+        int port = shared.port("rawsocket-default");
+        try (var callee = Client.overRawSocket(port, Format.MSGPACK);
+                var caller = Client.overRawSocket(port, Format.JSON)) {
+            callee.register(PROCEDURE);
+            caller.request(Wamp.CALL, Map.of(), PROCEDURE);
+            Object invocation = callee.expect(Wamp.INVOCATION).get(1);
 
-                router.terminate();
-                router.awaitLog("1 calls in flight");
-                assertThatThrownBy(() -> Client.overRawSocket(port, Format.JSON))
-                        .isInstanceOf(ConnectException.class);
-                callee.send(Wamp.YIELD, invocation, Map.of(), List.of("done"));
+            shared.terminate();
+            shared.awaitLog("1 calls in flight");
+            assertThatThrownBy(() -> Client.overRawSocket(port, Format.JSON))
+                    .isInstanceOf(ConnectException.class);
+            callee.send(Wamp.YIELD, invocation, Map.of(), List.of("done"));
 
-                assertThat(caller.expect(Wamp.RESULT).get(3)).isEqualTo(List.of("done"));
-                caller.expectDisconnect();
-                callee.expectDisconnect();
-            }
-            assertThat(router.exitCode()).isZero();
-            assertThat(router.log()).doesNotContain("ERROR");
+            assertThat(caller.expect(Wamp.RESULT).get(3)).isEqualTo(List.of("done"));
+            caller.expectDisconnect();
+            callee.expectDisconnect();
         }
+        assertThat(shared.exitCode()).isZero();
+        assertThat(shared.log()).doesNotContain("ERROR");
     }
 
     @Test
@@ -118,23 +141,21 @@ class LifecycleIT {
 
     @Test
     void restartsAfterKill() throws Exception {
-        try (var router = RouterProcess.in(folder).start()) {
-            Client.overRawSocket(router.port("rawsocket-default"), Format.JSON).close();
-            router.kill();
-            assertThat(run(router, "status", 1)).contains("did not shut down cleanly");
+        Client.overRawSocket(shared.port("rawsocket-default"), Format.JSON).close();
+        shared.kill();
+        assertThat(run(shared, "status", 1)).contains("did not shut down cleanly");
 
-            router.start();
+        shared.start();
 
-            try (var client = Client.overRawSocket(router.port("rawsocket-default"), Format.JSON)) {
-                client.assertSelfCall();
-            }
-            router.awaitLog("Store of ", " records loaded");
-            assertThat(router.metric("patchbay_store_file_bytes")).isPositive();
-            assertThat(router.log()).doesNotContain("ERROR");
-            assertThat(run(router, "status", 0)).contains("is running as process");
-            assertThat(run(router, "run", 1))
-                    .contains("in use by process " + router.handle().pid());
+        try (var client = Client.overRawSocket(shared.port("rawsocket-default"), Format.JSON)) {
+            client.assertSelfCall();
         }
+        shared.awaitLog("Store of ", " records loaded");
+        assertThat(shared.base().resolve("data/store/store.db")).exists();
+        assertThat(shared.metric("patchbay_store_file_bytes")).isPositive();
+        assertThat(shared.log()).doesNotContain("ERROR");
+        assertThat(run(shared, "status", 0)).contains("is running as process");
+        assertThat(run(shared, "run", 1)).contains("in use by process " + shared.handle().pid());
     }
 
     @Test
@@ -213,32 +234,26 @@ class LifecycleIT {
         }
     }
 
+    /** Runs first, because each further JVM replaces the log of loaded classes. */
     @Test
+    @Order(1)
     void usesAotCacheAtStartup() throws Exception {
         assumeThat(Runtime.version().feature()).isGreaterThanOrEqualTo(25);
-        try (var router = RouterProcess.in(folder, "-Xlog:class+load:file=" + classLoadLog())) {
-            Path lib = Path.of(System.getProperty("patchbay.distribution"), "lib");
-            try (Stream<Path> files = Files.walk(lib)) {
-                for (Path file : files.filter(each -> !each.toString().endsWith(".aot")).toList()) {
-                    Files.copy(file, folder.resolve("lib").resolve(lib.relativize(file)));
-                }
+        Path lib = Path.of(System.getProperty("patchbay.distribution"), "lib");
+        try (Stream<Path> files = Files.walk(lib)) {
+            for (Path file : files.filter(each -> !each.toString().endsWith(".aot")).toList()) {
+                Files.copy(file, folder.resolve("lib").resolve(lib.relativize(file)));
             }
-            ProcessBuilder otherHome = router.script("version");
-            otherHome.environment().put("PATCHBAY_HOME", folder.toString());
-            assertThat(run(router, otherHome, 0)).contains("no AOT cache");
-            // The build has already created the AOT cache of the distribution.
-            assertThat(run(router, "version", 0)).contains("AOT cache available");
-
-            router.start();
-
-            assertThat(classLoadLog())
-                    .content()
-                    .containsPattern("io.patchbay.core.Router source: shared objects file");
         }
-    }
+        ProcessBuilder otherHome = shared.script("version");
+        otherHome.environment().put("PATCHBAY_HOME", folder.toString());
+        assertThat(run(shared, otherHome, 0)).contains("no AOT cache");
+        // The build has already created the AOT cache of the distribution.
+        assertThat(run(shared, "version", 0)).contains("AOT cache available");
 
-    private Path classLoadLog() {
-        return folder.resolve("classes.txt");
+        assertThat(classLoadLog)
+                .content()
+                .containsPattern("io.patchbay.core.Router source: shared objects file");
     }
 
     /** Runs the script, asserts its exit code and returns its output. */
