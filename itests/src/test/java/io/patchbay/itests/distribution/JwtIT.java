@@ -142,6 +142,12 @@ class JwtIT {
         }
     }
 
+    /** The router closes the connection without a response if it cannot fetch the keys in time. */
+    private static boolean isAccepted(int port, String token) throws IOException {
+        List<Object> response = authenticate(port, token);
+        return response != null && response.getFirst().equals(Wamp.WELCOME);
+    }
+
     @Test
     void acceptsTokenOfTrustedIssuerWithItsRoles() throws Exception {
         ECKey key = key("k1");
@@ -159,7 +165,7 @@ class JwtIT {
                     """
                             .formatted(ISSUER, baseUrl(server)));
 
-            eventually().until(() -> (long) authenticate(port, token(key)).get(0) == Wamp.WELCOME);
+            eventually().until(() -> isAccepted(port, token(key)));
 
             Map<?, ?> welcome = (Map<?, ?>) authenticate(port, token(key)).get(2);
             assertThat(welcome.get("authid")).isEqualTo(ISSUER + "#joe");
@@ -177,7 +183,7 @@ class JwtIT {
         int port = router.port("rawsocket-default");
         String token = token(discoveredKey, baseUrl(discovered));
 
-        eventually().until(() -> (long) authenticate(port, token).get(0) == Wamp.WELCOME);
+        eventually().until(() -> isAccepted(port, token));
 
         assertThat(authenticate(port, token(discoveredKey)).get(2))
                 .isEqualTo(Wamp.AUTHENTICATION_FAILED);
