@@ -135,6 +135,14 @@ class MainTest {
     }
 
     @Test
+    void doesNotReportNamedNodesAsStopped() throws Exception {
+        Files.createDirectories(base.resolve("nodes/n1"));
+
+        assertThat(execute(false, "cluster status")).isEqualTo(3);
+        assertThat(err.toString()).contains("no unnamed router is running", "n1 with --node");
+    }
+
+    @Test
     void printsTableOnTerminalAndTabsInPipe() {
         execute(false, "context add staging --url ws://staging/ws --select");
 

@@ -101,9 +101,10 @@ public record LocalInstance(Path base) {
     public String url(Option urlOption, String... kinds) throws IOException {
         String alternative = "use " + urlOption.name() + " or --context for another router.";
         if (process().isEmpty()) {
+            String router = list("nodes").isEmpty() ? "router" : "unnamed router";
             throw new CommandException(
                     ExitCode.UNREACHABLE,
-                    "no router is running in " + base,
+                    "no " + router + " is running in " + base,
                     nodeHint() + alternative);
         }
         var endpoints = new TreeMap<>(endpoints());

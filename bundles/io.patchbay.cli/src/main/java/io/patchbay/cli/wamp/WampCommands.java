@@ -226,21 +226,38 @@ public final class WampCommands {
                     Credentials.of(connection),
                     invocation.getDuration(Connection.TIMEOUT));
         } catch (WampErrorException e) {
-            String message = "cannot join realm " + connection.realm() + ": " + e.getMessage();
-            if (e.uri().equals("wamp.error.no_such_realm")) {
-                throw new CommandException(
-                        ExitCode.NOT_FOUND,
-                        message,
-                        "List the realms with: patchbay realm list" + connection.selector());
-            }
-            throw new CommandException(
-                    e.uri().matches(".*(auth|principal|role).*")
-                            ? ExitCode.DENIED
-                            : ExitCode.FAILURE,
-                    message,
-                    "The router's log says why. Check the credentials, and that a source allows the method and address: "
-                            + suggestion("source list", connection));
+            throw explainAbort(e, connection.realm(), connection.selector());
         }
+    }
+
+    /**
+     * Maps the reason of an ABORT to an exit code and a hint.
+     *
+     * @param selector the options that select the router, for the suggested commands
+     */
+    static CommandException explainAbort(WampErrorException abort, String realm, String selector) {
+        String message = "cannot join realm " + realm + ": " + abort.getMessage();
+        if (abort.uri().equals("wamp.error.no_such_realm")) {
+            return new CommandException(
+                    ExitCode.NOT_FOUND,
+                    message,
+                    "List the realms with: patchbay realm list" + selector);
+        }
+        if (abort.uri().equals("wamp.error.unavailable")) {
+            return new CommandException(
+                    ExitCode.FAILURE,
+                    message,
+                    "Try again later. On the router's host, run: patchbay doctor");
+        }
+        return new CommandException(
+                abort.uri().matches(".*(auth|principal|role).*")
+                        ? ExitCode.DENIED
+                        : ExitCode.FAILURE,
+                message,
+                "The router's log says why. Check the credentials, and that a source allows the method and address: "
+                        + "patchbay source list --realm "
+                        + realm
+                        + selector);
     }
 
     private static String quote(String uri) {
