@@ -174,7 +174,9 @@ final class LogReaders {
         }
         if (scan.isGap) {
             return failWithGap(
-                    read, "events after the position are no longer in the history", scan.end);
+                    read,
+                    "events after the position may be lost, for example to a limit of the rule or with a removed node",
+                    scan.end);
         }
         read.validatedStart.complete(start);
         budgetBytes -= scan.bytes;
