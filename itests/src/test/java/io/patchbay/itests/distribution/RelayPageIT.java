@@ -39,6 +39,9 @@ class RelayPageIT {
             try (Caller caller = Caller.join(port(installation, "edge"), REALM, "anonymous")) {
                 Greeter.await(caller);
             }
+            assertThat(installation.base().resolve("nodes/core/log/console.log"))
+                    .content()
+                    .doesNotContain("Request denied");
         } finally {
             run(installation, "bin/patchbay stop --name edge; bin/patchbay stop --name core");
         }
