@@ -62,7 +62,7 @@ public final class TraceCommand {
                                 "trace",
                                 "Follow the messages of a user, session or URI through all nodes.")
                         .details(
-                                "Prints each step: received, allowed or denied and by which rule, intercepted, routed, bridged, answered or dropped. With --json, each step is one line.")
+                                "Prints each step: received, allowed or denied and by which rule, intercepted, routed, filtered, unmatched, bridged, answered or dropped. With --json, each step is one line.")
                         .example(
                                 "com.example. --realm com.example.shop",
                                 "--user alice --duration 5m --payloads")

@@ -18,9 +18,6 @@ import java.util.stream.Stream;
 
 /** The subscribers of one subscription that share an event loop. Confined to that event loop. */
 final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
-    private static final String EXCLUDED =
-            "the options of the publication exclude the subscriber (exclude_me, exclude, eligible or rkey)";
-
     final LoopState loopState;
     private @Nullable Subscriber[] subscribers = new Subscriber[1];
     private int size;
@@ -109,9 +106,25 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
             EncodedEvent delivered =
                     subscriber.isRelay ? RelayedEvent.of(session, event, publication) : event;
             session.queue().deliverNext(delivered, publication.publisher(), publication.trace);
-        } else {
-            publication.trace.step(TraceStep.Kind.DROPPED, session, EXCLUDED, Payload.EMPTY);
+        } else if (publication.trace.isActive()) {
+            String cause = explainExclusion(event, publication, subscriber);
+            publication.trace.step(TraceStep.Kind.FILTERED, session, cause, Payload.EMPTY);
         }
+    }
+
+    private static String explainExclusion(
+            EncodedEvent event, Publication publication, Subscriber subscriber) {
+        if (!event.matchesShard(subscriber.shardKey)) {
+            return "the option rkey selects another shard";
+        }
+        RouterSession session = subscriber.session;
+        boolean ignoresEligibleLists =
+                subscriber.isRelay && RelayedEvent.isAuthorized(session, publication.topic);
+        SubscriberFilter filter =
+                ignoresEligibleLists
+                        ? publication.filter.withoutEligibleLists()
+                        : publication.filter;
+        return filter.explainExclusion(session.id(), session.identity());
     }
 
     private static boolean isEligible(Subscriber subscriber, Publication publication) {

@@ -173,7 +173,7 @@ final class Publication implements Consumer<Subscription> {
     /** Ends the trace of an event that nothing has matched. */
     void traceIfUnmatched(String cause) {
         if (!hasLocalReceivers && !hasRemoteRealms()) {
-            trace.step(TraceStep.Kind.DROPPED, cause);
+            trace.step(TraceStep.Kind.UNMATCHED, cause);
         }
     }
 

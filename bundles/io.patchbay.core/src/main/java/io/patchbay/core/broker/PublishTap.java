@@ -49,6 +49,13 @@ public final class PublishTap {
         return stored;
     }
 
+    /** Reports that the options of the publication withhold it from the handler. */
+    void traceExclusion(Publication publication) {
+        publication.hasLocalReceivers = true;
+        String cause = publication.filter.explainExclusion(0, owner);
+        publication.trace.step(TraceStep.Kind.FILTERED, handler.name() + ": " + cause);
+    }
+
     private void traceOutcome(RequestTrace trace, CompletionStage<Void> stored) {
         String sink = handler.name();
         stored.whenComplete(

@@ -77,6 +77,8 @@ public final class PublishTapRegistry {
                         for (PublishTap tap : taps) {
                             if (publication.isEligible(tap.owner)) {
                                 stored = both(stored, tap.dispatch(publication, publisher));
+                            } else if (publication.trace.isActive()) {
+                                tap.traceExclusion(publication);
                             }
                         }
                     }

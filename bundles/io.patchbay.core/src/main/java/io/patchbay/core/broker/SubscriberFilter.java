@@ -44,6 +44,12 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
             return isListed == isEligibleList;
         }
 
+        /** Describes why a subscriber does not pass. The values would identify other clients. */
+        String explainExclusion() {
+            String verb = isEligibleList ? " does not list" : " lists";
+            return "the option " + attribute.option(isEligibleList) + verb + " the receiver";
+        }
+
         /** Returns the values as specified by the publisher. */
         List<?> members() {
             return List.copyOf(attribute == Attribute.SESSION ? sessions : names.names());
@@ -138,6 +144,19 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
             }
         }
         return true;
+    }
+
+    /**
+     * Names the option that withholds the event from a receiver that the filter does not include.
+     *
+     * @param session the session ID, or 0 for a receiver without a session
+     */
+    String explainExclusion(long session, Identity identity) {
+        return lists.stream()
+                .filter(list -> !list.passes(session, identity))
+                .findFirst()
+                .map(FilterList::explainExclusion)
+                .orElse("the receiver is the publisher, and the option exclude_me is not false");
     }
 
     /** Returns whether no list refers to session IDs, which are ephemeral. */

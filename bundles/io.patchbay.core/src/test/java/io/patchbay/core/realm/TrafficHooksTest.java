@@ -162,12 +162,44 @@ class TrafficHooksTest {
                 .containsExactlyInAnyOrder(
                         "n1 RECEIVED",
                         "n1 ALLOWED",
-                        "n1 DROPPED session", // exclude_me
+                        "n1 FILTERED session", // exclude_me
                         "n1 ROUTED n2",
                         "n1 BRIDGED",
                         "n2 ROUTED session");
         assertThat(raw).allMatch(step -> step.request().session() == publisher.session());
         assertThat(counted).containsExactly("n1 app.news");
+    }
+
+    @Test
+    void namesTheOptionThatWithholdsAnEvent() {
+        TestClient publisher = first.join();
+        TestClient subscriber = second.join();
+        subscriber.subscribe("app.news");
+        publisher.subscribe("app.own");
+        Identity identity = second.realm().session(subscriber.session()).identity();
+        Map<String, List<?>> lists =
+                Map.of(
+                        "exclude", List.of(subscriber.session()),
+                        "exclude_authid", List.of(identity.authid()),
+                        "exclude_authrole", List.of(identity.authrole()),
+                        "eligible", List.of(publisher.session()),
+                        "eligible_authid", List.of("other"),
+                        "eligible_authrole", List.of("other"));
+        startTracing();
+
+        lists.forEach(
+                (option, list) -> {
+                    publisher.publish("app.news", Dict.of(option, list), Payload.EMPTY);
+                    assertFilteredBy(option);
+                });
+        publisher.publish("app.own");
+        assertFilteredBy("exclude_me");
+    }
+
+    private void assertFilteredBy(String option) {
+        first.settle();
+        assertThat(raw.getLast().kind()).isEqualTo(TraceStep.Kind.FILTERED);
+        assertThat(raw.getLast().detail().get()).contains("the option " + option + " ");
     }
 
     @Test
@@ -179,6 +211,7 @@ class TrafficHooksTest {
         client.call("app.missing");
         client.next(Message.Error.class);
 
+        assertThat(raw.get(2).kind()).isEqualTo(TraceStep.Kind.UNMATCHED);
         assertThat(raw.get(2).detail().get()).contains("no subscription");
         assertThat(raw.getLast().detail().get()).contains("no_such_procedure");
         assertThat(counted).contains("n1 app.missing " + WampError.NO_SUCH_PROCEDURE);

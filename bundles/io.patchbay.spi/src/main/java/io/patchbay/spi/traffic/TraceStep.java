@@ -25,6 +25,10 @@ public record TraceStep(
         DENIED,
         INTERCEPTED,
         ROUTED,
+        /** An option of the publication withholds the event from a receiver. */
+        FILTERED,
+        /** No subscription matches the event. */
+        UNMATCHED,
         BRIDGED,
         ANSWERED,
         DROPPED,
