@@ -20,13 +20,17 @@ import java.util.function.Supplier;
 /**
  * The latest failures of a realm's clients. Equal failures are merged. Each kind has its own
  * capacity, and a source that fills a quarter of it displaces its own entries first, so that one
- * failing client does not hide the others. Thread-safe.
+ * failing client does not hide the others. A throttled login is counted with the failure that
+ * caused it, for the same reason. Thread-safe.
  */
 final class RecentFailures {
     private static final int MAX_REASON_LENGTH = 1024;
 
     /** Limits the time that the denials of one realm take from all others. */
     private static final int MAX_EXPLANATIONS_AT_ONCE = 25;
+
+    /** The age up to which a failed login is taken as the cause of a throttled one. */
+    private static final long MAX_CAUSE_AGE_MILLIS = 5 * 60_000;
 
     private final IntSupplier capacity;
     private final ExplanationBudget budget = new ExplanationBudget(System::nanoTime);
@@ -41,6 +45,10 @@ final class RecentFailures {
         final long firstTime;
         long time;
         long count;
+
+        /** The logins that were throttled since the first failure. */
+        long throttled;
+
         long session;
         Object source = "";
         @Nullable Supplier<String> pendingExplanation;
@@ -61,6 +69,7 @@ final class RecentFailures {
     void add(ClientFailure failure, long time) {
         var fields = new HashMap<>(failure.fields());
         fields.replaceAll((name, value) -> Rows.abbreviate(value));
+        boolean isThrottled = fields.remove(ClientFailure.THROTTLED) != null;
         Object source =
                 failure.kind() == Kind.DENIAL
                         ? (Object) failure.session()
@@ -68,6 +77,9 @@ final class RecentFailures {
         synchronized (this) {
             totals[failure.kind().ordinal()]++;
             var entries = byKind.computeIfAbsent(failure.kind(), kind -> new LinkedHashMap<>());
+            if (isThrottled && addToCause(entries, fields, time)) {
+                return;
+            }
             Entry entry =
                     Objects.requireNonNullElseGet(entries.remove(fields), () -> new Entry(time));
             makeRoom(entries.values(), source);
@@ -78,6 +90,27 @@ final class RecentFailures {
             entry.pendingExplanation = failure.explanation();
             entries.put(fields, entry);
         }
+    }
+
+    /** Returns {@code false} if the client has no recent login that failed for another reason. */
+    private static boolean addToCause(
+            Map<Map<String, String>, Entry> logins, Map<String, String> throttled, long time) {
+        Entry cause = null;
+        for (Map.Entry<Map<String, String>, Entry> login : logins.entrySet()) {
+            if (isSameClient(login.getKey(), throttled) && !login.getKey().equals(throttled)) {
+                cause = login.getValue();
+            }
+        }
+        if (cause == null || time - cause.time > MAX_CAUSE_AGE_MILLIS) {
+            return false;
+        }
+        cause.throttled++;
+        return true;
+    }
+
+    private static boolean isSameClient(Map<String, String> first, Map<String, String> second) {
+        return Objects.equals(first.get("address"), second.get("address"))
+                && Objects.equals(first.get("authid"), second.get("authid"));
     }
 
     private void makeRoom(Collection<Entry> entries, Object source) {
@@ -152,6 +185,10 @@ final class RecentFailures {
         }
         if (entry.explanation != null) {
             row.put(ClientFailure.REASON, entry.explanation);
+        }
+        if (entry.throttled > 0) {
+            String note = " (further attempts throttled: " + entry.throttled + ")";
+            row.put(ClientFailure.REASON, row.get(ClientFailure.REASON) + note);
         }
         return row;
     }

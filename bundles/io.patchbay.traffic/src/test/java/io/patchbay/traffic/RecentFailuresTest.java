@@ -31,6 +31,38 @@ class RecentFailuresTest {
                 .containsEntry("time", 2L);
     }
 
+    private void addThrottled(String authid, long time) {
+        var fields =
+                Map.of(
+                        "address",
+                        "10.0.0.1",
+                        "authid",
+                        authid,
+                        "reason",
+                        "wait",
+                        ClientFailure.THROTTLED,
+                        "true");
+        failures.add(new ClientFailure(Kind.LOGIN, null, 0, fields, null), time);
+    }
+
+    @Test
+    void countsThrottledLoginWithItsRecentCause() {
+        add(Kind.LOGIN, "10.0.0.1", "ann", 1);
+
+        addThrottled("ann", 2);
+        addThrottled("ann", 3);
+        addThrottled("bob", 4);
+        addThrottled("bob", 5);
+        addThrottled("ann", 3_600_000);
+
+        assertThat(failures.rows())
+                .extracting(
+                        row -> row.get("authid") + " " + row.get("count") + " " + row.get("reason"))
+                .containsExactly(
+                        "ann 1 wait", "bob 2 wait", "ann 1 wrong (further attempts throttled: 2)");
+        assertThat(failures.total(Kind.LOGIN)).isEqualTo(6);
+    }
+
     @Test
     void floodDisplacesNeitherOtherClientsNorOtherKinds() {
         add(Kind.LOGIN, "10.0.0.1", "ann", 1);

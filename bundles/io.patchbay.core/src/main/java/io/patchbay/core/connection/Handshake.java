@@ -508,10 +508,19 @@ public final class Handshake {
     }
 
     private void reject(Rejected rejection) {
-        reportFailure(
-                login != null && rejection.equals(JoinDecision.AUTHENTICATION_FAILED)
-                        ? login.failureReason(method)
-                        : rejection.message());
+        if (rejection.equals(JoinDecision.THROTTLED)) {
+            recordDuration("failure");
+            service.securityLog.loginThrottled(
+                    existingRealm(),
+                    claimedAuthid(),
+                    triedMethods(),
+                    client.info(),
+                    rejection.message());
+        } else if (login != null && rejection.equals(JoinDecision.AUTHENTICATION_FAILED)) {
+            reportFailure(login.failureReason(method));
+        } else {
+            reportFailure(rejection.message());
+        }
         client.abort(rejection.reason(), rejection.message());
     }
 

@@ -33,6 +33,9 @@ public record ClientFailure(
     /** The name of the field that has the reason. */
     public static final String REASON = "reason";
 
+    /** The name of the field that marks a login whose credentials were not checked. */
+    public static final String THROTTLED = "throttled";
+
     private static final AtomicReference<@Nullable Consumer<ClientFailure>> LISTENER =
             new AtomicReference<>();
 
@@ -110,6 +113,13 @@ public record ClientFailure(
         fields.put("transport", transport);
         fields.put(REASON, reason);
         return fields;
+    }
+
+    /** Returns a copy that has the field {@link #THROTTLED}. */
+    ClientFailure asThrottled() {
+        var marked = new HashMap<>(fields);
+        marked.put(THROTTLED, "true");
+        return new ClientFailure(kind, realm, session, marked, explanation);
     }
 
     /** Passes this failure to the listener, if there is one. */

@@ -37,6 +37,26 @@ public final class SecurityEventLog {
             ConnectionInfo connection,
             String reason) {
         ClientFailure.ofLogin(realm, authid, method, connection, reason).report();
+        logLogin(realm, authid, method, connection, reason);
+    }
+
+    /** Like {@link #loginFailed}, for a login that was rejected because of earlier failures. */
+    public void loginThrottled(
+            @Nullable Uri realm,
+            @Nullable String authid,
+            String method,
+            ConnectionInfo connection,
+            String reason) {
+        ClientFailure.ofLogin(realm, authid, method, connection, reason).asThrottled().report();
+        logLogin(realm, authid, method, connection, reason);
+    }
+
+    private void logLogin(
+            @Nullable Uri realm,
+            @Nullable String authid,
+            String method,
+            ConnectionInfo connection,
+            String reason) {
         String address = LogFields.address(connection);
         log.warn(
                 realm + " " + address,
