@@ -2,6 +2,7 @@ package io.patchbay.core.meta;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.core.broker.Subscription;
+import io.patchbay.core.dealer.Callee;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
@@ -185,6 +186,29 @@ record LocalRegistryQueries(Realm realm) {
                         : ((Subscription) entry).subscriberCount();
         List<String> nodes = sessions == 0 ? List.of() : List.of(realm.peers().localNodeName());
         return new EntryReport(
-                entry.id(), entry.match(), entry.uri(), entry.created(), invoke, sessions, nodes);
+                entry.id(),
+                entry.match(),
+                entry.uri(),
+                entry.created(),
+                invoke,
+                sessions,
+                nodes,
+                firstCallees(entry));
+    }
+
+    private static List<EntryReport.NamedSession> firstCallees(RegistryEntry entry) {
+        if (!(entry instanceof Registration registration)) {
+            return List.of();
+        }
+        return registration.callees().stream()
+                .map(Callee::session)
+                .filter(session -> !session.isTrusted())
+                .map(
+                        session ->
+                                new EntryReport.NamedSession(
+                                        session.id(), session.identity().authid()))
+                .distinct()
+                .limit(EntryReport.MAX_CALLEES)
+                .toList();
     }
 }

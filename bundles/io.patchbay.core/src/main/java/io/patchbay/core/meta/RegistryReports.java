@@ -152,6 +152,17 @@ record RegistryReports(Realm realm, ManagementCall call, RouterSession caller) {
         details.put("created", entry.created().toString());
         if (kind == RegistryKind.REGISTRATION) {
             details.put("invoke", entry.invoke());
+            details.put(
+                    "first_callees",
+                    entry.firstCallees().stream()
+                            .map(
+                                    callee ->
+                                            Map.of(
+                                                    "session",
+                                                    callee.session(),
+                                                    "authid",
+                                                    callee.authid()))
+                            .toList());
         }
         details.put(kind.sessionsName, entry.sessions());
         String localNode = realm.peers().localNodeName();

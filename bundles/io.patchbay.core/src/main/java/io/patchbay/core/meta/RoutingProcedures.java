@@ -55,7 +55,15 @@ public final class RoutingProcedures implements ManagementProcedures {
                     .required(mapOf(INTEGER), "usage")
                     .optional(mapOf(mapOf(INTEGER)), "exceeded");
     private static final Schema REGISTRATION =
-            registryEntry("Registration").required(STRING, "invoke").required(INTEGER, "callees");
+            registryEntry("Registration")
+                    .required(STRING, "invoke")
+                    .required(INTEGER, "callees")
+                    .required(
+                            object().required(INTEGER, "session")
+                                    .required(STRING, "authid")
+                                    .list()
+                                    .describedAs("Up to three of the callees"),
+                            "first_callees");
     private static final Schema SUBSCRIPTION =
             registryEntry("Subscription").required(INTEGER, "subscribers");
     private static final Schema CALLEE =

@@ -180,6 +180,12 @@ class ManagementAcrossNodesTest {
                     .containsEntry("uri", "org.")
                     .containsEntry(sessions, 2L)
                     .containsEntry("other_nodes", List.of("n2", "n3"));
+            if (type.equals("registration")) {
+                assertThat((List<?>) dict(item.args().get(0)).get("first_callees"))
+                        .map(callee -> dict(callee).get("session"))
+                        .containsExactlyInAnyOrder(
+                                clients.get(1).session(), clients.get(2).session());
+            }
             assertThat(found.args().get(0)).isEqualTo(item.args());
             assertThat((List<?>) call(type + ".list", Map.of(), Map.of("limit", 1L)).args().get(0))
                     .hasSize(1);
