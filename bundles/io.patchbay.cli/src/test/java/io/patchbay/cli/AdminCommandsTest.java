@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -68,7 +69,10 @@ class AdminCommandsTest {
 
     private int execute(String line) {
         var writer = new PrintWriter(output);
-        var terminal = new Terminal(InputStream.nullInputStream(), writer, writer, false);
+        return execute(line, new Terminal(InputStream.nullInputStream(), writer, writer, false));
+    }
+
+    private int execute(String line, Terminal terminal) {
         String url = " --admin-url http://127.0.0.1:" + server.getAddress().getPort();
         return Main.execute(
                 new Environment(base, base, Map.of("HOME", base.toString()), terminal),
@@ -132,6 +136,27 @@ class AdminCommandsTest {
                         "GET /realms/shop/users?limit=1000",
                         "GET /realms/shop/users?limit=5&after=u999");
         assertThat(output.toString().lines()).hasSize(1001);
+    }
+
+    @Test
+    void topQuitsOnQ() {
+        responses.add(new Response(200, "{\"history\":[{}]}"));
+        var writer = new PrintWriter(output);
+        var keys = new ByteArrayInputStream("xq".getBytes(UTF_8));
+
+        assertThat(execute("top nodes", new Terminal(keys, writer, writer, true))).isZero();
+
+        assertThat(requests).containsExactly("GET /traffic");
+    }
+
+    @Test
+    void printsOwnQuotasIfTrafficIsUnavailable() {
+        responses.add(new Response(200, "{\"node\":\"n1\"}"));
+        responses.add(new Response(403, "{\"message\":\"not granted\"}"));
+
+        assertThat(execute("realm quotas shop")).isZero();
+
+        assertThat(output.toString()).contains("other nodes are not shown", "\"n1\"");
     }
 
     @Test

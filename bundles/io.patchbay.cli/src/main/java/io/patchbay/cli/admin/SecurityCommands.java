@@ -106,8 +106,9 @@ public final class SecurityCommands {
                 get(
                                 "quotas",
                                 REALM + "/quota_usage",
-                                "Print the quotas of a realm and their usage on this node.")
-                        .example("realm1"),
+                                "Print the quotas of a realm and their usage on each node.")
+                        .example("realm1")
+                        .exchange(TrafficCommands::quotasOfAllNodes),
                 delete("delete", REALM, "Delete a realm and all its data.")
                         .example("com.example.shop --force")
                         .query(
@@ -396,10 +397,17 @@ public final class SecurityCommands {
                 get(
                                 "registrations",
                                 "/realms/{realm}/registrations",
-                                "List the registered procedures.")
+                                "List the registered procedures, each with its first callees.")
                         .query("search", SEARCH)
                         .pagedBy("entry_id")
-                        .columns("id=entry_id", "match=match_policy", "invoke", "callees", "uri"),
+                        .columns(
+                                "id=entry_id",
+                                "match=match_policy",
+                                "invoke",
+                                "callees",
+                                "first_callees.authid",
+                                "first_callees.session",
+                                "uri"),
                 get("subscriptions", "/realms/{realm}/subscriptions", "List the subscribed topics.")
                         .query("search", SEARCH)
                         .pagedBy("entry_id")

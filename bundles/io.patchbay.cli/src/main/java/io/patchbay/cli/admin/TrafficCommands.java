@@ -4,7 +4,7 @@ import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
-import io.patchbay.cli.command.ScreenSize;
+import io.patchbay.cli.command.Screen;
 import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -24,10 +23,6 @@ import java.util.stream.Stream;
 /** The commands that show the busiest sessions and URIs, and recent failures. */
 public final class TrafficCommands {
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
-    private static final String CLEAR_SCREEN = "\033[H\033[2J";
-
-    /** The headline, which may wrap, a blank line, the header, a warning and the cursor's line. */
-    private static final int OTHER_LINES = 6;
 
     private static final Option REALM =
             Option.of(
@@ -125,6 +120,14 @@ public final class TrafficCommands {
             };
         }
 
+        TopLayout layout() {
+            return switch (member) {
+                case "sessions" -> TopLayout.SESSIONS;
+                case "uris" -> TopLayout.URIS;
+                default -> TopLayout.totalsBy(table.columns().getFirst());
+            };
+        }
+
         private static Table totalsBy(String column) {
             return new Table(Stream.concat(Stream.of(column), TOTALS.stream()).toList());
         }
@@ -138,7 +141,7 @@ public final class TrafficCommands {
                                 "top",
                                 "Show the busiest or slowest sessions, procedures and topics of all nodes.")
                         .details(
-                                "On a terminal, the view is refreshed until you press Ctrl-C. Rates are per second, and 'in' is the direction from the client. See docs/guides/traffic.md.")
+                                "On a terminal, the view is refreshed until you press q. Rates are per second, and 'in' is the direction from the client. See docs/guides/traffic.md.")
                         .example(
                                 "",
                                 "--sort queue_bytes",
@@ -185,36 +188,16 @@ public final class TrafficCommands {
             print(invocation, view, client.get(path));
             return;
         }
-        while (!terminal.isOutputClosed()) {
-            Object result = client.get(path);
-            Object totals = view.path.isEmpty() ? result : client.get(base);
-            ScreenSize screen = ScreenSize.current();
-            List<?> items = Values.array(Values.get(result, view.member));
-            // Scrolling would hide the first rows, which are the busiest.
-            List<?> visible =
-                    items.stream().limit(Math.max(1, screen.rows() - OTHER_LINES)).toList();
-            String sort = invocation.find(SORT).orElse(view.defaultSort());
-            terminal.out().print(CLEAR_SCREEN);
-            terminal.println(headline(totals) + "\n");
-            terminal.println(
-                    String.join(
-                            "\n", view.table.including(sort).fit(visible, screen.columns(), sort)));
-            warnIfIncomplete(terminal, result);
-            Thread.sleep(REFRESH_INTERVAL);
+        String sort = invocation.find(SORT).orElse(view.defaultSort());
+        try (var screen = new Screen(terminal)) {
+            do {
+                Object result = client.get(path);
+                Object totals = view.path.isEmpty() ? result : client.get(base);
+                List<?> items = Values.array(Values.get(result, view.member));
+                screen.show(view.layout().render(items, totals, sort, screen.size()));
+                warnIfIncomplete(terminal, result);
+            } while (!terminal.isOutputClosed() && !screen.awaitQuit(REFRESH_INTERVAL));
         }
-    }
-
-    private static String headline(@Nullable Object totals) {
-        Object latest = Values.array(Values.get(totals, "history")).getLast();
-        return "%tT  nodes: %d  sessions: %s  calls/s: %s  errors/s: %s  publications/s: %s  drops/s: %s"
-                .formatted(
-                        LocalTime.now(),
-                        Values.array(Values.get(totals, "nodes")).size(),
-                        Values.text(latest, "sessions"),
-                        Values.text(latest, "calls"),
-                        Values.text(latest, "call_errors"),
-                        Values.text(latest, "publications"),
-                        Values.text(latest, "dropped"));
     }
 
     private static void showFailures(Invocation invocation) throws IOException {
@@ -268,6 +251,32 @@ public final class TrafficCommands {
         if (!nodes.isEmpty()) {
             terminal.info("Warning: the result lacks the nodes " + nodes + ".");
         }
+    }
+
+    /**
+     * Returns the quota usage of each node, or only that of the router's own node if the traffic is
+     * unavailable to this user or node.
+     */
+    static List<?> quotasOfAllNodes(AdminRequest.Call call) throws IOException {
+        Map<String, @Nullable Object> local = Values.object(call.send("GET"));
+        Terminal terminal = call.invocation().terminal();
+        try {
+            Object totals = call.client().get(call.path().replaceFirst("[^/]+$", "traffic"));
+            warnIfIncomplete(terminal, totals);
+            return Values.array(Values.get(totals, "nodes")).stream()
+                    .map(TrafficCommands::quotasOf)
+                    .toList();
+        } catch (CommandException e) {
+            terminal.info("Warning: other nodes are not shown: " + e.getMessage());
+            return List.of(local);
+        }
+    }
+
+    private static Map<String, @Nullable Object> quotasOf(Object node) {
+        Map<String, @Nullable Object> usage =
+                Values.object(Map.of("node", Values.text(node, "node")));
+        usage.putAll(Values.object(Values.get(node, "quotas")));
+        return usage;
     }
 
     /**

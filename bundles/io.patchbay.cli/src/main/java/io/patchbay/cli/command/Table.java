@@ -2,6 +2,8 @@ package io.patchbay.cli.command;
 
 import io.patchbay.json.Json;
 
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,7 +24,8 @@ public record Table(List<String> columns) {
     /** The width at which a cell is truncated on a terminal, unless it is in the last column. */
     private static final int MAX_CELL_WIDTH = 60;
 
-    private static final int MIN_CELL_WIDTH = 20;
+    /** The length of a session ID. */
+    private static final int MIN_CELL_WIDTH = 16;
 
     public static Table of(String... columns) {
         return new Table(List.of(columns));
@@ -42,7 +45,7 @@ public record Table(List<String> columns) {
 
     /** Returns a table that has the column, at the end if this one lacks it. */
     public Table including(String column) {
-        return columns.contains(column)
+        return columns.stream().map(Table::pathOf).anyMatch(column::equals)
                 ? this
                 : new Table(Stream.concat(columns.stream(), Stream.of(column)).toList());
     }
@@ -54,9 +57,22 @@ public record Table(List<String> columns) {
                 .toList();
     }
 
+    private static String pathOf(String column) {
+        return column.substring(column.indexOf('=') + 1);
+    }
+
+    /** A path whose first key names an array selects a member of each element. */
+    private static @Nullable Object valueAt(Object item, String path) {
+        String[] keys = path.split("\\.", 2);
+        if (keys.length == 2 && Values.get(item, keys[0]) instanceof List<?> elements) {
+            return elements.stream().map(element -> Values.text(element, keys[1])).toList();
+        }
+        return Values.get(item, path);
+    }
+
     private static String cell(Object item, String column) {
-        String path = column.substring(column.indexOf('=') + 1);
-        Object value = Values.get(item, path);
+        String path = pathOf(column);
+        Object value = valueAt(item, path);
         if (value instanceof Number time
                 && path.matches("time|ts|last_used")
                 && time.longValue() > 0) {
@@ -78,7 +94,7 @@ public record Table(List<String> columns) {
             terminal.info("No entries.");
         } else {
             rows.addFirst(columns.stream().map(Table::title).toList());
-            align(rows, MAX_CELL_WIDTH).forEach(terminal.out()::println);
+            align(rows, MAX_CELL_WIDTH, Integer.MAX_VALUE).forEach(terminal.out()::println);
         }
         terminal.out().flush();
     }
@@ -91,27 +107,34 @@ public record Table(List<String> columns) {
     }
 
     /**
-     * Returns the header and the rows as lines that do not wrap. Columns that do not fit are left
-     * out, from the right.
+     * Returns the header and the rows as lines that fit a width if possible. First the optional
+     * columns are left out, from the right, then long cells are shortened, and then the required
+     * columns are left out.
      *
-     * @param essential a column that is kept in any case
+     * @param required the number of leading columns that are not optional
+     * @param essential the path of a column that is kept in any case
      */
-    public List<String> fit(List<?> items, int width, String essential) {
+    public List<String> fit(List<?> items, int width, int required, String essential) {
         var cells = new ArrayList<>(rows(items));
         cells.addFirst(columns.stream().map(Table::title).toList());
-        List<String> lines =
-                align(cells, Math.clamp(width * 2L / 5, MIN_CELL_WIDTH, MAX_CELL_WIDTH));
-        if (columns.size() <= 2 || lines.stream().allMatch(line -> line.length() <= width)) {
-            return lines.stream()
-                    .map(line -> line.substring(0, Math.min(width, line.length())))
-                    .toList();
+        int last = columns.size() - (pathOf(columns.getLast()).equals(essential) ? 2 : 1);
+        int narrowest = last < required ? MIN_CELL_WIDTH : MAX_CELL_WIDTH;
+        List<String> lines = List.of();
+        for (int limit = MAX_CELL_WIDTH; limit >= narrowest; limit--) {
+            lines = align(cells, limit, limit);
+            if (lines.stream().allMatch(line -> line.length() <= width)) {
+                return lines;
+            }
+        }
+        if (columns.size() <= 2) {
+            return lines;
         }
         var fewer = new ArrayList<>(columns);
-        fewer.remove(columns.size() - (columns.getLast().equals(essential) ? 2 : 1));
-        return new Table(fewer).fit(items, width, essential);
+        fewer.remove(last);
+        return new Table(fewer).fit(items, width, required, essential);
     }
 
-    private List<String> align(List<List<String>> rows, int maxCellWidth) {
+    private List<String> align(List<List<String>> rows, int maxCellWidth, int maxLastWidth) {
         var lines = new ArrayList<String>();
         int[] widths = new int[columns.size() - 1];
         for (List<String> row : rows) {
@@ -120,15 +143,15 @@ public record Table(List<String> columns) {
         for (List<String> row : rows) {
             var line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
-                String cell = row.get(i);
-                line.append(
-                                cell.length() > widths[i]
-                                        ? cell.substring(0, widths[i] - 3) + "..."
-                                        : cell + " ".repeat(widths[i] - cell.length()))
-                        .append("  ");
+                String cell = shorten(row.get(i), widths[i]);
+                line.append(cell).repeat(' ', widths[i] - cell.length() + 2);
             }
-            lines.add(line.append(row.getLast()).toString().stripTrailing());
+            lines.add(line.append(shorten(row.getLast(), maxLastWidth)).toString().stripTrailing());
         }
         return lines;
+    }
+
+    private static String shorten(String cell, int width) {
+        return cell.length() > width ? cell.substring(0, width - 3) + "..." : cell;
     }
 }

@@ -52,11 +52,12 @@ class ValuesTest {
         var items = List.of(Map.of("id", 7, "user", "ann", "age", 3, "queue_bytes", 900));
         Table table = Table.of("id", "user", "age").including("queue_bytes");
 
-        assertThat(table.fit(items, 26, "queue_bytes"))
+        assertThat(table.fit(items, 26, 1, "queue_bytes"))
                 .containsExactly("ID  USER  AGE  QUEUE BYTES", "7   ann   3    900");
-        assertThat(table.fit(items, 25, "queue_bytes"))
+        assertThat(table.fit(items, 25, 1, "queue_bytes"))
                 .containsExactly("ID  USER  QUEUE BYTES", "7   ann   900");
-        assertThat(table.fit(items, 5, "queue_bytes")).containsExactly("ID  Q", "7   9");
+        assertThat(table.fit(items, 5, 1, "queue_bytes"))
+                .containsExactly("ID  QUEUE BYTES", "7   900");
     }
 
     @Test
