@@ -44,7 +44,7 @@ final class Trace {
     /** Whether a session of the master realm started the trace, as opposed to a tenant. */
     final boolean isOperators;
 
-    private final TraceFilter filter;
+    final TraceFilter filter;
     private final boolean recordsPayloads;
     private final AtomicInteger permits = new AtomicInteger(MAX_STEPS_PER_SECOND);
     private final LongAdder skipped = new LongAdder();

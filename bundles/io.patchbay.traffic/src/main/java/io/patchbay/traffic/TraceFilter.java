@@ -9,6 +9,7 @@ import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,6 +57,19 @@ record TraceFilter(String authid, long session, Uri uri, MatchPolicy match) {
     Map<String, Object> toMap() {
         return Map.of(
                 AUTHID, authid, SESSION, session, URI, uri.toString(), MATCH, match.wireName());
+    }
+
+    /** Returns the criteria that are set, for operators. */
+    Map<String, Object> describe() {
+        var criteria = new HashMap<String, Object>();
+        criteria.put(URI, uri.toString().isEmpty() ? "*" : uri.toString());
+        if (!authid.isEmpty()) {
+            criteria.put(AUTHID, authid);
+        }
+        if (session != 0) {
+            criteria.put(SESSION, session);
+        }
+        return criteria;
     }
 
     boolean matches(TraceStep step) {

@@ -103,7 +103,12 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                                         .required(INTEGER, SKIPPED))
                         .route("GET /realms/{realm}/traces/{id}")
                         .runs(this::read),
-                inRealm(STOP, "Stop a trace", id)
+                inRealm(STOP, "Stop a trace, and return what it has traced", id)
+                        .returns(
+                                Rows.resultType("StoppedTrace")
+                                        .required(STRING, "uri")
+                                        .optional(STRING, "authid")
+                                        .optional(INTEGER, "session"))
                         .route("DELETE /realms/{realm}/traces/{id}")
                         .runs(this::stop));
     }
@@ -117,7 +122,7 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                 (realm, arguments) -> {
                     Optional<Trace> trace = find(realm, arguments);
                     trace.ifPresent(found -> node.traces.stop(found, System.nanoTime()));
-                    return trace.isPresent() ? Map.of(RUNNING, false) : Map.of();
+                    return trace.map(found -> found.filter.describe()).orElse(Map.of());
                 });
     }
 
@@ -256,7 +261,9 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                                 "nodes %s did not respond; there the trace ends by itself"
                                         .formatted(answers.unanswered()));
                     }
-                    return Map.of();
+                    var filter = new HashMap<String, Object>();
+                    answers.byNode().values().forEach(answer -> filter.putAll(answer.asMap()));
+                    return filter;
                 });
     }
 

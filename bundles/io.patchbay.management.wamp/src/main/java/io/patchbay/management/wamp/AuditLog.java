@@ -6,6 +6,7 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
 import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.support.log.LogFields;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.wamp.Payload;
@@ -66,6 +67,9 @@ final class AuditLog {
                     "username",
                     "usernames");
 
+    /** The operations whose result completes the description of their target. */
+    private static final Set<String> DESCRIBED_BY_RESULT = Set.of("trace.start", "trace.stop");
+
     private final SecurityEventLog failureLog;
     private final LogThrottle tenantThrottle =
             new LogThrottle(MAX_ENTRIES_PER_TENANT_AND_MINUTE, MAX_TENANT_ENTRIES_PER_MINUTE);
@@ -93,6 +97,13 @@ final class AuditLog {
         var target = new LinkedHashMap<String, Object>();
         target.put("target_realm", abbreviate(call.realm().toString()));
         new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(target, name, value));
+        if (result != null
+                && DESCRIBED_BY_RESULT.contains(operation.name())
+                && result.args().getFirst() instanceof Map<?, ?> members) {
+            members.forEach(
+                    (key, value) ->
+                            addIfIdentifying(target::putIfAbsent, String.valueOf(key), value));
+        }
         if (failure == null) {
             write(operation, call.caller(), target, outcome(result));
         } else {
@@ -182,7 +193,7 @@ final class AuditLog {
         entry.put("realm", caller.realm().toString());
         entry.put("session", caller.id());
         entry.put("transport", caller.connection().transport());
-        entry.put("remote", caller.connection().remote().toString());
+        entry.put("remote", LogFields.address(caller.connection()));
         target.forEach(entry::putIfAbsent);
         boolean isWithinRate =
                 caller.realm().equals(RealmDirectory.MASTER)
