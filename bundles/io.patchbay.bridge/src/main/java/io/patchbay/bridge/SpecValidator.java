@@ -9,6 +9,7 @@ import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.JsonValues;
+import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
@@ -26,10 +27,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Validates the parts of a specification that depend on its connector or converters, before it is
@@ -43,8 +46,35 @@ record SpecValidator(
     void validateLink(LinkSpec link) {
         Map<String, Object> resolved = secretResolver.resolveAvailable(link.settings());
         ConfigReader settings = ConfigReader.of("link " + link.name(), resolved);
+        rejectInvalidValues(link, resolved, settings);
         ignoreMissingSecrets(
                 resolved, () -> check(link, settings, SpecValidator::validateSettings));
+    }
+
+    /** Reports all invalid settings at once, one per line, so that a form can mark each. */
+    private void rejectInvalidValues(
+            LinkSpec link, Map<String, Object> resolved, ConfigReader settings) {
+        var found = new CopyOnWriteArrayList<ConfigException>(); // filled by another thread
+        check(
+                link,
+                connector ->
+                        found.addAll(
+                                SettingsBinder.findErrors(
+                                        connector.settingTypes().link(), settings)));
+        SecretFilter secrets = bridges.secretFilter(link, resolved);
+        List<ConfigException> errors =
+                found.stream()
+                        .filter(error -> !hasUnresolvedReference(resolved, error.path(), false))
+                        .map(secrets::apply)
+                        .toList();
+        if (errors.size() > 1) {
+            throw new ConfigException(
+                    errors.stream()
+                            .map(ConfigException::getMessage)
+                            .collect(Collectors.joining("\n")),
+                    errors.getFirst().path(),
+                    errors.getFirst().isMissing());
+        }
     }
 
     static void validateSettings(BridgeConnector connector, ConfigReader settings) {

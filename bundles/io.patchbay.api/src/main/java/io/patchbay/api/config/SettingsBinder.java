@@ -8,6 +8,7 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -94,6 +95,43 @@ public final class SettingsBinder {
                 type,
                 key -> key.readFromDocument(document),
                 violation -> invalid(violation, keys(type), document));
+    }
+
+    /**
+     * Returns the errors of all invalid values of a document, of which {@link #bind(Class,
+     * ConfigReader)} throws only the first. Each invalid value is replaced with its default, so the
+     * constraints of the constructor are checked only as long as the required values are valid.
+     */
+    public static List<ConfigException> findErrors(
+            Class<? extends Record> type, ConfigReader document) {
+        var errors = new LinkedHashMap<String, ConfigException>();
+        for (SettingKey key : keys(type)) {
+            try {
+                key.readFromDocument(document);
+            } catch (ConfigException e) {
+                errors.put(key.setting().key(), e);
+            }
+        }
+        ConfigReader empty = ConfigReader.of(Map.of());
+        int known;
+        do {
+            known = errors.size();
+            try {
+                construct(
+                        type,
+                        key ->
+                                key.readFromDocument(
+                                        errors.containsKey(key.setting().key()) ? empty : document),
+                        violation ->
+                                errors.computeIfAbsent(
+                                        violation.path(),
+                                        path -> invalid(violation, keys(type), document)));
+                break;
+            } catch (ConfigException e) {
+                // A new violation has been recorded, or no further progress is possible.
+            }
+        } while (errors.size() > known);
+        return List.copyOf(errors.values());
     }
 
     /** Returns the settings of a record and of its nested records, in the order of declaration. */

@@ -233,6 +233,17 @@ class SettingsBinderTest {
                                         .hasMessageStartingWith(message));
     }
 
+    @Test
+    void findsAllErrorsOfDocument() {
+        var document =
+                ConfigReader.of(Map.of("mode", "c", "will", Map.of("size", 7), "pin", "hidden"));
+
+        assertThat(SettingsBinder.findErrors(Link.class, document))
+                .extracting(ConfigException::path)
+                .containsExactlyInAnyOrder("/mode", "/will/size", "/pin");
+        assertThat(SettingsBinder.findErrors(Link.class, ConfigReader.of(Map.of()))).isEmpty();
+    }
+
     private static Thing bind(Object... pairs) {
         var properties = new HashMap<String, Object>();
         for (int i = 0; i < pairs.length; i += 2) {
