@@ -42,6 +42,7 @@ class ClassCacheTest {
 
         assertThat(archive).hasParent(home.resolve("lib"));
         assertThat(cacheOptions("")).containsExactly("-XX:SharedArchiveFile=" + archive);
+        assertThat(arguments("")).contains("-Xlog:cds=off");
     }
 
     @Test
@@ -87,6 +88,12 @@ class ClassCacheTest {
     }
 
     private List<String> cacheOptions(String javaOptions) throws Exception {
+        return arguments(javaOptions).stream()
+                .filter(argument -> argument.contains("/start-"))
+                .toList();
+    }
+
+    private List<String> arguments(String javaOptions) throws Exception {
         var script = new ProcessBuilder("sh", "../distribution/src/main/bin/patchbay", "run");
         script.environment().keySet().retainAll(List.of("PATH"));
         script.environment().put("PATCHBAY_HOME", home.toString());
@@ -95,7 +102,7 @@ class ClassCacheTest {
         Process process = script.redirectErrorStream(true).start();
         List<String> arguments = process.inputReader().lines().toList();
         assertThat(process.waitFor()).as("exit code after %s", arguments).isZero();
-        return arguments.stream().filter(argument -> argument.contains("/start-")).toList();
+        return arguments;
     }
 
     private static void write(Path archive, int magic, int bytes) throws IOException {
