@@ -68,8 +68,10 @@ public final class MetricsRoute implements HttpRoute {
 
     private void scrape(CompletableFuture<HttpResponse> result) {
         try {
+            var sink = new PrometheusMetricSink();
+            collect(sink);
             var response =
-                    HttpResponse.of(200, PrometheusMetricSink.CONTENT_TYPE, collect().encode())
+                    HttpResponse.of(200, PrometheusMetricSink.CONTENT_TYPE, sink.encode())
                             .withHeader("cache-control", "no-store");
             inFlight.set(null);
             result.complete(response);
@@ -79,16 +81,15 @@ public final class MetricsRoute implements HttpRoute {
         }
     }
 
-    private PrometheusMetricSink collect() {
-        var scrape = new PrometheusMetricSink();
+    /** Reads all sources, which may block. */
+    void collect(MetricSource.Sink sink) {
         for (MetricSource source : sources) {
             try {
-                source.collect(scrape);
+                source.collect(sink);
             } catch (RuntimeException e) {
                 PluginGuard.logFailure(
                         LOG, "Metric source failed; its metrics are incomplete", source, e);
             }
         }
-        return scrape;
     }
 }

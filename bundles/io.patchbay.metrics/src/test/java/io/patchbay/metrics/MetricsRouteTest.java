@@ -52,6 +52,30 @@ class MetricsRouteTest {
     }
 
     @Test
+    void selectsBoundedNumberOfNonzeroSamples() {
+        route.bind(
+                sink -> {
+                    for (int i = 0; i < 1000; i++) {
+                        sink.gauge("patchbay_many", "Many", i, "index", "n" + i);
+                    }
+                });
+        var sink = new SelectingSink(List.of("patchbay_many"));
+
+        route.collect(sink);
+
+        assertThat(sink.samples())
+                .hasSize(SelectingSink.MAX_SAMPLES_PER_METRIC)
+                .startsWith(
+                        Map.of(
+                                "name",
+                                "patchbay_many",
+                                "labels",
+                                Map.of("index", "n1"),
+                                "value",
+                                1.0));
+    }
+
+    @Test
     void sumsIdenticalSeries() throws Exception {
         route.bind(sink -> sink.gauge("patchbay_open", "Open", 3));
         route.bind(sink -> sink.gauge("patchbay_open", "Open", 4));

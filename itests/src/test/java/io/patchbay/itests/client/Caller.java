@@ -106,6 +106,12 @@ public final class Caller implements AutoCloseable {
         return (long) nextNonEvent().get(2);
     }
 
+    /** Publishes an event and waits for the acknowledgement. */
+    public void publish(String topic, Object... args) throws IOException {
+        client.request(Wamp.PUBLISH, Map.of("acknowledge", true), topic, List.of(args));
+        assertThat(nextNonEvent().get(0)).isEqualTo((long) Wamp.PUBLISHED);
+    }
+
     /** Sends a REGISTER that is expected to fail and returns the error URI. */
     public Object registerError(String procedure) throws IOException {
         client.request(Wamp.REGISTER, Map.of(), procedure);

@@ -102,6 +102,53 @@ class TrafficIT {
     }
 
     @Test
+    void sortsASubscriberThatDoesNotReadFirst() throws IOException {
+        cli.run("grant add boss publish com.feed -r " + REALM);
+        try (Caller stalled = far.caller(REALM, "limited");
+                Caller publisher = near.operator();
+                Caller admin = near.admin()) {
+            stalled.subscribe("com.feed");
+            Map<String, Object> query = Map.of("sort", "queue_bytes", "limit", 1);
+
+            // The buffers of both sockets fill first.
+            eventually()
+                    .untilAsserted(
+                            () -> {
+                                publisher.publish("com.feed", "x".repeat(200_000));
+                                Object top =
+                                        admin.call("bondy.traffic.all.sessions", List.of(), query)
+                                                .args()
+                                                .getFirst();
+                                assertThat(rows(top, "sessions").getFirst())
+                                        .containsEntry("authid", "limited")
+                                        .matches(row -> (long) row.get("queue_bytes") > 400_000);
+                            });
+        }
+    }
+
+    @Test
+    @Exercises("bondy.cluster.health")
+    void reportsCalleesQuotasAndHealthOfTheOtherNode() throws IOException {
+        try (Caller callee = far.operator();
+                Caller admin = near.admin()) {
+            callee.register("com.named");
+
+            assertThat(cli.run("session registrations --search com.named -r " + REALM))
+                    .containsPattern("\t1\t[a-z]+\t\\d+\tcom.named");
+            assertThat(cli.run("realm quotas " + REALM))
+                    .containsSubsequence("\"n1\"", "\"usage\"", "\"n2\"", "\"usage\"");
+            Map<String, Object> query = Map.of("metrics", "patchbay_cluster_nodes");
+            Map<String, Object> health =
+                    Caller.dict(
+                            admin.call("bondy.cluster.health", List.of(), query).args().getFirst());
+            assertThat(health).containsEntry("local_node", "n1");
+            assertThat(rows(Caller.dict(health.get("nodes")).get("n2"), "samples"))
+                    .singleElement()
+                    .matches(sample -> ((Number) sample.get("value")).intValue() == 2);
+        }
+    }
+
+    @Test
     @Exercises({"bondy.trace.start", "bondy.trace.read", "bondy.trace.stop"})
     void tracesOnAllNodesAndShowsPayloadsOnlyWithPermission() throws IOException {
         try (Caller client = far.operator();
@@ -144,7 +191,13 @@ class TrafficIT {
                 .untilAsserted(
                         () ->
                                 assertThat(Files.readString(audit))
-                                        .contains("bondy.trace.start", "\"payloads\":true"));
+                                        .contains(
+                                                "bondy.trace.start",
+                                                "\"payloads\":true",
+                                                "\"remote\":\"127.0.0.1\"")
+                                        .containsPattern("bondy.trace.start.*\"id\":")
+                                        .containsPattern(
+                                                "bondy.trace.stop.*\"uri\":\"com.traced.\""));
     }
 
     @Test

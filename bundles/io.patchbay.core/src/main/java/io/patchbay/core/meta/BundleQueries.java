@@ -71,7 +71,9 @@ public record BundleQueries(RealmRegistry realms, Map<Uri, Handler> handlers)
                                         (String) pair.get(0),
                                         Dict.copyOf((Map<?, ?>) pair.get(1))));
         return new Answers(
-                byNode, peers.stream().filter(node -> !byNode.containsKey(node)).sorted().toList());
+                realm.peers().localNodeName(),
+                byNode,
+                peers.stream().filter(node -> !byNode.containsKey(node)).sorted().toList());
     }
 
     /** Returns the procedure that answers another node's query with a handler. */

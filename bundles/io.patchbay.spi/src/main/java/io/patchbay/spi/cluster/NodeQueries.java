@@ -47,8 +47,9 @@ public interface NodeQueries {
     /**
      * The result of a query.
      *
+     * @param localNode the name of this node
      * @param byNode the answers by node name, including that of this node
      * @param unanswered the connected nodes that timed out, failed or have no handler
      */
-    record Answers(SortedMap<String, Dict> byNode, List<String> unanswered) {}
+    record Answers(String localNode, SortedMap<String, Dict> byNode, List<String> unanswered) {}
 }

@@ -1,6 +1,9 @@
 package io.patchbay.support.health;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * A condition of this node that needs an operator.
@@ -9,4 +12,16 @@ import java.time.Instant;
  * @param message what is wrong
  * @param since when the problem was first raised
  */
-public record Problem(ProblemKind kind, String subject, String message, Instant since) {}
+public record Problem(ProblemKind kind, String subject, String message, Instant since) {
+    /** Returns the members of the problem in the admin API, as a modifiable map. */
+    public Map<String, String> toMap() {
+        var json = new LinkedHashMap<String, String>();
+        json.put("kind", kind.label());
+        json.put("severity", kind.severity().label());
+        json.put("subject", subject);
+        json.put("message", message);
+        json.put("fix", kind.fix());
+        json.put("since", since.truncatedTo(ChronoUnit.SECONDS).toString());
+        return json;
+    }
+}

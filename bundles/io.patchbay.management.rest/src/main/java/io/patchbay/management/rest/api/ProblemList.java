@@ -5,8 +5,6 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 
-import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -27,15 +25,10 @@ final class ProblemList {
     }
 
     private static Map<String, String> toJson(Problem problem, boolean hasMessage) {
-        var json = new LinkedHashMap<String, String>();
-        json.put("kind", problem.kind().label());
-        json.put("severity", problem.kind().severity().label());
-        json.put("subject", problem.subject());
-        if (hasMessage) {
-            json.put("message", problem.message());
+        Map<String, String> json = problem.toMap();
+        if (!hasMessage) {
+            json.remove("message");
         }
-        json.put("fix", problem.kind().fix());
-        json.put("since", problem.since().truncatedTo(ChronoUnit.SECONDS).toString());
         return json;
     }
 }
