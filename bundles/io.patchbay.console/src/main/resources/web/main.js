@@ -1,12 +1,12 @@
 // Starts the console, opens the page of the current location and refreshes its data.
 //
-// A page has an id, a title, a description, an icon, optionally isPerRealm and allowsAllRealms, and
-// open(params). That function returns an instance with the resources to load, view() and optionally
-// actions().
+// A page has an id, a title, a description, an icon, optionally isPerRealm, allowsAllRealms and
+// prefersTenant, and open(params). That function returns an instance with the resources to load,
+// view() and optionally actions().
 
 import { currentLogin, loginEvents, tenantRealm } from './core/api.js';
-import { monitor } from './core/monitor.js';
-import { ALL_REALMS, realms, selectRealm } from './core/realms.js';
+import { monitor, otherNodes } from './core/monitor.js';
+import { ALL_REALMS, defaultRealm, realms, selectRealm } from './core/realms.js';
 import { currentLocation } from './core/router.js';
 import { applyTheme } from './core/theme.js';
 import { html, mount, update } from './core/view.js';
@@ -79,7 +79,7 @@ async function realmOf(page, requested) {
   if (isSpecific) {
     return selectRealm(requested);
   }
-  return page.allowsAllRealms ? ALL_REALMS : selectRealm();
+  return page.allowsAllRealms ? ALL_REALMS : defaultRealm(page.prefersTenant);
 }
 
 async function openPage() {
@@ -106,6 +106,9 @@ async function openPage() {
 function pollMonitor() {
   if (current && !tenantRealm()) {
     monitor.poll();
+    if (!document.hidden && otherNodes.error?.status !== 403) {
+      otherNodes.poll();
+    }
   }
 }
 
@@ -132,6 +135,7 @@ addEventListener('hashchange', () => {
 });
 loginEvents.addEventListener('change', () => {
   realms.data = undefined;
+  otherNodes.error = null;
   start();
 });
 actionEvents.addEventListener('change', () => resources().forEach((resource) => resource.load()));

@@ -1,4 +1,4 @@
-// The alarms: the problems that the node reports, and thresholds on its metrics.
+// The alarms: the problems that a node reports, and thresholds on its metrics.
 
 import { duration, plural } from './format.js';
 
@@ -6,7 +6,7 @@ import { duration, plural } from './format.js';
 const HOLD_S = 300;
 
 const isPositive = (value) => value > 0;
-const nearLimit = (metric) => (value, scrape) => value > 0.8 * scrape.value(metric);
+const isNearLimit = (value, limit) => value > 0.8 * limit;
 
 /** The page on which to inspect a problem, by kind. */
 const PROBLEM_PAGES = {
@@ -21,17 +21,17 @@ const PROBLEM_PAGES = {
   restart_required: 'bundles',
 };
 
-/** Each sample that passes the test raises one alarm. */
+/** Each sample that passes the test raises one alarm. The test also gets the value of the limit metric. */
 const GAUGE_RULES = [
   { metric: 'patchbay_cluster_isolated', test: isPositive, level: 'danger', page: 'cluster',
-    text: () => 'This node reaches too few nodes and serves no clients.' },
+    text: () => 'The node reaches too few nodes and serves no clients.' },
   { metric: 'patchbay_cluster_link_indirect', test: isPositive, page: 'cluster',
     text: ({ node }) => `Node ${node} is reachable only through another node.` },
   { metric: 'patchbay_cluster_clock_skew_seconds', test: (value) => Math.abs(value) > 5, page: 'cluster',
     text: ({ node }, value) => `The clock of node ${node} differs by ${duration(Math.abs(value))}.` },
-  { metric: 'patchbay_memory_bytes', test: nearLimit('patchbay_memory_limit_bytes'), level: 'danger',
+  { metric: 'patchbay_memory_bytes', limit: 'patchbay_memory_limit_bytes', test: isNearLimit, level: 'danger',
     text: () => 'More than 80% of the memory budget is in use.' },
-  { metric: 'process_open_fds', test: nearLimit('process_max_fds'), level: 'danger',
+  { metric: 'process_open_fds', limit: 'process_max_fds', test: isNearLimit, level: 'danger',
     text: () => 'More than 80% of the file descriptors are in use.' },
   { metric: 'patchbay_bridge_oldest_event_age_seconds', test: (value) => value > 60, page: 'bridges',
     text: ({ mapping }, value) => `Mapping ${mapping} is ${duration(value)} behind.` },
@@ -50,6 +50,10 @@ const COUNTER_RULES = {
   patchbay_internal_errors_total: 'Sessions ended because of an internal error; see the log.',
 };
 
+/** The names of the metrics that the rules read. */
+export const ALARM_METRICS = [...GAUGE_RULES.flatMap(({ metric, limit }) => [metric, limit ?? []].flat()), ...Object.keys(COUNTER_RULES)];
+
+/** The time at which a counter last grew, by node and metric. */
 const lastIncrease = new Map();
 
 function problemAlarm({ kind, severity, subject, message, fix }) {
@@ -62,31 +66,32 @@ function problemAlarm({ kind, severity, subject, message, fix }) {
 }
 
 function gaugeAlarms(scrape) {
-  return GAUGE_RULES.flatMap(({ metric, test, text, level = 'warning', page }) =>
+  return GAUGE_RULES.flatMap(({ metric, limit, test, text, level = 'warning', page }) =>
     scrape.samples(metric)
-      .filter(({ value }) => test(value, scrape))
+      .filter(({ value }) => test(value, scrape.value(limit)))
       .map(({ labels, value }) => ({ level, page, text: text(labels, value) })));
 }
 
-function counterAlarms(scrape, earlier) {
+function counterAlarms(node, scrape, earlier) {
   return Object.entries(COUNTER_RULES).flatMap(([metric, text]) => {
+    const key = `${node} ${metric}`;
     if (earlier && scrape.increase(earlier, metric) > 0) {
-      lastIncrease.set(metric, scrape.time);
+      lastIncrease.set(key, scrape.time);
     }
-    return scrape.time - lastIncrease.get(metric) < HOLD_S ? [{ level: 'warning', text }] : [];
+    return scrape.time - lastIncrease.get(key) < HOLD_S ? [{ level: 'warning', text }] : [];
   });
 }
 
 /**
- * Returns the active alarms, most severe first. Each has a level, a text and optionally a page.
+ * Returns the active alarms of a node. Each has a level, a text and optionally a page.
  *
+ * @param node the name of another node, or an empty string for the one that serves the console
  * @param problems the response of /problems
  * @param waitingFor the unmet readiness conditions
  */
-export function evaluateAlarms(scrape, earlier, problems, waitingFor) {
+export function evaluateAlarms(node, scrape, earlier, problems, waitingFor = []) {
   const readiness = waitingFor
     .filter((reason) => !problems.some(({ message }) => message && reason.includes(message)))
     .map((reason) => ({ level: 'danger', text: `Not ready: ${reason}` }));
-  return [...readiness, ...problems.map(problemAlarm), ...gaugeAlarms(scrape), ...counterAlarms(scrape, earlier)]
-    .sort((a, b) => (b.level === 'danger') - (a.level === 'danger'));
+  return [...readiness, ...problems.map(problemAlarm), ...gaugeAlarms(scrape), ...counterAlarms(node, scrape, earlier)];
 }

@@ -18,11 +18,22 @@ export class Scrape {
     for (const line of text.split('\n')) {
       const [, name, labels, value] = SAMPLE.exec(line) ?? [];
       if (name) {
-        const samples = this.#samples.get(name) ?? [];
-        samples.push({ labels: parseLabels(labels), value: Number(value) });
-        this.#samples.set(name, samples);
+        this.#add({ name, labels: parseLabels(labels), value: Number(value) });
       }
     }
+  }
+
+  /** Returns a scrape of samples that have a name, labels and a value. */
+  static of(samples) {
+    const scrape = new Scrape();
+    samples.forEach((sample) => scrape.#add(sample));
+    return scrape;
+  }
+
+  #add({ name, labels, value }) {
+    const samples = this.#samples.get(name) ?? [];
+    samples.push({ labels, value });
+    this.#samples.set(name, samples);
   }
 
   /** Returns the samples of a metric whose labels satisfy the filter. */

@@ -1,7 +1,7 @@
-// The recent metrics and the alarms of this node. They are collected on every page.
+// The recent metrics of this node, and the alarms of all nodes. They are collected on every page.
 
-import { evaluateAlarms } from './alarms.js';
-import { ApiError, MASTER_REALM, getPublic } from './api.js';
+import { ALARM_METRICS, evaluateAlarms } from './alarms.js';
+import { ApiError, MASTER_REALM, api, getPublic } from './api.js';
 import { Scrape } from './metrics.js';
 import { Resource } from './resource.js';
 
@@ -47,8 +47,40 @@ export const monitor = new Resource(async () => {
   const waitingFor = ready.status === 503 ? JSON.parse(ready.text).waitingFor ?? [] : [];
   const problems = listed.status === 200 ? JSON.parse(listed.text) : [];
   record(toPoint(scrape, earlier));
-  return { scrape, earlier, alarms: evaluateAlarms(scrape, earlier, problems, waitingFor) };
+  return { scrape, earlier, alarms: evaluateAlarms('', scrape, earlier, problems, waitingFor) };
 });
+
+/** Its data has the name of this node, and the names and alarms of the others. */
+export const otherNodes = new Resource(async () => {
+  const health = await api.get('/cluster/health', { metrics: ALARM_METRICS.join() });
+  const scrapes = new Map();
+  const alarms = health.unanswered_nodes.map((node) =>
+    ({ node, level: 'warning', page: 'cluster', text: 'The node does not report its state.' }));
+  for (const [node, { problems, samples }] of Object.entries(health.nodes)) {
+    if (node !== health.local_node) {
+      scrapes.set(node, Scrape.of(samples));
+      const raised = evaluateAlarms(node, scrapes.get(node), otherNodes.data?.scrapes.get(node), problems);
+      // The other pages show only the node that serves the console.
+      alarms.push(...raised.map((alarm) => ({ ...alarm, node, page: alarm.page === 'cluster' ? alarm.page : undefined })));
+    }
+  }
+  return { localNode: health.local_node, scrapes, alarms };
+});
+
+/** Returns the known alarms, most severe first, each with its node. Returns undefined before the first scrape. */
+export function activeAlarms() {
+  const others = otherNodes.error ? [] : otherNodes.data?.alarms ?? [];
+  return monitor.data?.alarms
+    .map((alarm) => ({ ...alarm, node: otherNodes.data?.localNode }))
+    .concat(others)
+    .sort((a, b) => (b.level === 'danger') - (a.level === 'danger'));
+}
+
+/** Returns the names of the nodes whose alarms are known, or undefined if that is only this node. */
+export function monitoredNodes() {
+  const { data, error } = otherNodes;
+  return data && !error ? [data.localNode, ...data.scrapes.keys()].sort() : undefined;
+}
 
 /** Returns the current value of a metric for one label value, or undefined. */
 export function metricFor(name, label, value) {

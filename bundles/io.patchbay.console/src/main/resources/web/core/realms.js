@@ -10,16 +10,22 @@ export const ALL_REALMS = '*';
 
 export const realms = new Resource(() => api.get('/realms'));
 
-/** Selects the requested realm, else the last one if it still exists, else the first tenant. */
-export function selectRealm(requested) {
+/** Remembers the realm that the user has chosen, and returns it. */
+export function selectRealm(realm) {
+  localStorage.setItem(SELECTED_KEY, realm);
+  return realm;
+}
+
+/**
+ * Returns the last chosen realm if it still exists, else the first tenant.
+ *
+ * @param prefersTenant whether to pass over the master realm, which has no application traffic
+ */
+export function defaultRealm(prefersTenant = false) {
   const uris = realms.data?.map((realm) => realm.uri) ?? [];
+  const tenants = uris.filter((uri) => uri !== MASTER_REALM);
   const last = localStorage.getItem(SELECTED_KEY);
-  const selected = requested
-    ?? uris.find((uri) => uri === last)
-    ?? uris.find((uri) => uri !== MASTER_REALM)
-    ?? MASTER_REALM;
-  localStorage.setItem(SELECTED_KEY, selected);
-  return selected;
+  return (prefersTenant ? tenants : uris).find((uri) => uri === last) ?? tenants[0] ?? MASTER_REALM;
 }
 
 export function realmPath(realm) {

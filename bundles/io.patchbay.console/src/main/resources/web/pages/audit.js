@@ -7,7 +7,14 @@ import { reportCard } from '../ui/report.js';
 /** The members that name the object of a change, most specific first. */
 const TARGET_MEMBERS = ['username', 'usernames', 'name', 'id', 'roles', 'uri', 'target_authid', 'target_session', 'logger', 'cidr'];
 
-const target = (entry) => TARGET_MEMBERS.flatMap((member) => entry[member] ?? []).join(', ') || '–';
+function target(entry) {
+  const { procedure, uri, target_authid: user, target_session: session } = entry;
+  // The ID of a trace is random.
+  const parts = procedure?.startsWith('bondy.trace.')
+    ? [uri ?? [], user ? `user ${user}` : [], session ? `session ${session}` : []]
+    : TARGET_MEMBERS.map((member) => entry[member] ?? []);
+  return parts.flat().join(', ') || '–';
+}
 
 /** An entry of the deployer has an event, such as bondy.bundle.rejected, instead of a user, procedure and outcome. */
 function outcomeOf({ event, outcome = event?.split('.').at(-1) }) {
@@ -21,7 +28,7 @@ const ENTRIES = {
   key: (entry) => JSON.stringify(entry),
   columns: [
     { title: 'Time', cell: (entry) => withNote(dateTime(entry.time), truncated(entry.node)) },
-    { title: 'User', cell: (entry) => withNote(truncated(entry.authid ?? '–'), entry.remote?.replace(/^.*\//, '')) },
+    { title: 'User', cell: (entry) => withNote(truncated(entry.authid ?? '–'), entry.transport === 'local' ? 'on the node' : entry.remote) },
     { title: 'Operation', cell: (entry) => mono(entry.procedure ?? entry.event) },
     { title: 'Object', cell: (entry) => withNote(truncated(target(entry)), entry.target_realm ?? entry.version) },
     { title: 'Outcome', cell: outcomeOf },

@@ -3,7 +3,7 @@
 import { api, path } from '../core/api.js';
 import { integer } from '../core/format.js';
 import { metricFor } from '../core/monitor.js';
-import { realms, selectRealm } from '../core/realms.js';
+import { defaultRealm, realms } from '../core/realms.js';
 import { Resource } from '../core/resource.js';
 import { link } from '../core/router.js';
 import { html } from '../core/view.js';
@@ -12,24 +12,14 @@ import { confirmDialog, formDialog, toastFailure } from '../ui/overlays.js';
 import { SettingFields } from '../ui/settings.js';
 import { table } from '../ui/table.js';
 import { MATCH_POLICIES } from './grants.js';
-import { editMapping, lag, mappingState, removeMapping, route, setPaused } from './mapping.js';
+import {
+  connectorOf, connectors, editMapping, lag, loadConnectors, mappingState, removeMapping, route, setPaused,
+} from './mapping.js';
 
 const OUTBOUND = 'WAMP to broker';
 const INBOUND = 'Broker to WAMP';
 
 const SECRETS_HINT = 'Refer to secrets as $[secret:NAME] or $[env:NAME].';
-
-const connectors = new Resource(() => api.get('/bridge_connectors'));
-
-const connectorOf = (row) => connectors.data?.find(({ name }) => name === row.connector);
-
-async function loadConnectors() {
-  await connectors.load();
-  if (connectors.error) {
-    throw connectors.error;
-  }
-  return connectors.data;
-}
 
 async function addLink() {
   const settings = new Map((await loadConnectors()).map(({ name, link: declared }) =>
@@ -97,14 +87,14 @@ async function addMapping() {
   const sinks = optionsOfLinks('sink', ['action', 'options'], OUTBOUND);
   formDialog({
     title: 'Add a mapping',
-    text: 'Records from a broker are decoded as JSON. To add filters, keys or retry settings, edit the mapping afterwards.',
+    text: 'Records from a broker are decoded as JSON. To add filters, keys or retry settings, edit the mapping as JSON afterwards.',
     submitLabel: 'Add',
     fields: [
       { name: 'direction', label: 'Direction', member: 'from', type: 'tabs', options: [OUTBOUND, INBOUND] },
       { name: 'name', label: 'Name', isRequired: true, isHalfWidth: true },
       { name: 'bridge', label: 'Link', type: 'select', options: links.map(({ name }) => name), isHalfWidth: true },
       ...sources.flatMap(({ fields }) => fields),
-      { name: 'realm', label: 'Realm', type: realms.data ? 'select' : 'text', value: selectRealm(),
+      { name: 'realm', label: 'Realm', type: realms.data ? 'select' : 'text', value: defaultRealm(true),
         options: realms.data?.map(({ uri }) => uri) },
       { name: 'topic', label: 'WAMP topic', member: 'match/topic', placeholder: 'com.example.orders',
         isRequired: true, isHalfWidth: true },
@@ -149,7 +139,7 @@ const MAPPINGS = {
       ? iconButton(`Resume ${definition.name}`, 'play-circle', () => setPaused(definition, false))
       : iconButton(`Pause ${definition.name}`, 'pause-circle', () => setPaused(definition, true))}
     ${iconButton(`Remove mapping ${definition.name}`, 'trash', () => removeMapping(definition))}
-    ${iconButton(`Edit mapping ${definition.name}`, 'pencil', () => editMapping(definition))}`,
+    ${iconButton(`Edit mapping ${definition.name}`, 'pencil', () => editMapping(definition).catch(toastFailure))}`,
   empty: emptyState('arrow-left-right', 'No mappings', 'Add a link, then a mapping that says which events cross it.'),
 };
 

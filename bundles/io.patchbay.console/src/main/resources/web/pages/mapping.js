@@ -6,10 +6,24 @@ import { metricFor } from '../core/monitor.js';
 import { PagedList, Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
 import { alert, button, card, emptyState, figures, iconButton, jsonBlock, loaded, mono, status } from '../ui/elements.js';
-import { confirmDialog, jsonDialog, perform, showDialog } from '../ui/overlays.js';
+import { confirmDialog, formDialog, jsonDialog, perform, showDialog, toastFailure } from '../ui/overlays.js';
+import { SettingFields, withValue } from '../ui/settings.js';
 import { pagedTable } from '../ui/table.js';
+import { MATCH_POLICIES } from './grants.js';
 
 const LEVELS = { running: 'success', paused: 'warning', failing: 'danger' };
+
+export const connectors = new Resource(() => api.get('/bridge_connectors'));
+
+export const connectorOf = (link) => connectors.data?.find(({ name }) => name === link.connector);
+
+export async function loadConnectors() {
+  await connectors.load();
+  if (connectors.error) {
+    throw connectors.error;
+  }
+  return connectors.data;
+}
 
 export function mappingState({ state = 'unknown' }) {
   return status(state, LEVELS[state] ?? 'secondary');
@@ -35,13 +49,60 @@ export function setPaused({ name }, isPaused) {
   });
 }
 
-export function editMapping(definition) {
-  jsonDialog({
+async function saveMapping({ name }, edited) {
+  await api.put(path`/bridges/${name}`, edited);
+  return `Updated mapping ${name}.`;
+}
+
+function editJson(definition) {
+  jsonDialog({ title: `Edit mapping ${definition.name}`, value: definition, action: (edited) => saveMapping(definition, edited) });
+}
+
+/** Returns the fields for the source and destination of a mapping, each named after its path. */
+function routeFields({ match, action }) {
+  if (match) {
+    return [
+      { name: 'match/realm', label: 'Realm', isRequired: true },
+      { name: 'match/topic', label: 'WAMP topic', isHalfWidth: true },
+      { name: 'match/options/match', label: 'Match', type: 'select', options: ['', ...MATCH_POLICIES],
+        placeholder: 'Default (exact)', isHalfWidth: true },
+      { name: 'action/topic', label: 'Broker topic or URL path', help: 'By default, the topic of the event.' },
+    ];
+  }
+  return [
+    { name: 'action/realm', label: 'Realm', isRequired: true },
+    action.type === 'wamp_call'
+      ? { name: 'action/procedure', label: 'Procedure', isRequired: true }
+      : { name: 'action/topic', label: 'WAMP topic', help: 'By default, the topic of the record.' },
+  ];
+}
+
+/** Edits a mapping in a form. The members that have no field keep their values. */
+export async function editMapping(definition) {
+  const [links] = await Promise.all([api.get('/bridge_links'), loadConnectors()]);
+  const current = links.find(({ name }) => name === definition.bridge) ?? {};
+  const valueAt = (names) => names.reduce((object, name) => object?.[name], definition);
+  const parent = definition.match ? ['action', 'options'] : ['from'];
+  const declared = connectorOf(current)?.[definition.match ? 'sink' : 'source'] ?? [];
+  const options = new SettingFields('option', declared, { parent, document: valueAt(parent) });
+  // The options of one connector are invalid for another.
+  const similar = links.filter(({ connector }) => connector === (current.connector ?? connector)).map(({ name }) => name);
+  const fields = [
+    { name: 'bridge', label: 'Link', type: 'select', options: [...new Set([definition.bridge, ...similar])] },
+    ...routeFields(definition),
+    { name: 'filter', label: 'Filter', placeholder: 'None' },
+  ].map((field) => ({ ...field, value: valueAt(field.name.split('/')) ?? '' })).filter(({ value }) => typeof value === 'string');
+  formDialog({
     title: `Edit mapping ${definition.name}`,
-    value: definition,
-    action: async (edited) => {
-      await api.put(path`/bridges/${definition.name}`, edited);
-      return `Updated mapping ${definition.name}.`;
+    text: html`For keys, values, the queue and retries,
+      <button type="button" class="btn btn-link text-reset p-0 border-0 align-baseline" @click=${() => editJson(definition)}>edit it as JSON</button>.`,
+    fields: [...fields, ...options.fields],
+    action: (values) => {
+      const edited = fields
+        .filter(({ name, value }) => values[name] !== value)
+        .reduce((document, { name }) => withValue(document, name.split('/'), values[name]),
+          withValue(definition, parent, options.read(values)));
+      return saveMapping(definition, { action: {}, ...definition.from && { from: {} }, ...edited });
     },
   });
 }
@@ -111,7 +172,7 @@ export const mappingPage = {
       resources: [mapping, deadLetters],
       isLive: true,
       actions: () => mapping.data && html`
-        ${button('Edit', 'pencil', () => editMapping(mapping.data.definition), 'default')}
+        ${button('Edit', 'pencil', () => editMapping(mapping.data.definition).catch(toastFailure), 'default')}
         ${mapping.data.state.state === 'paused'
           ? button('Resume', 'play-circle', () => setPaused({ name }, false))
           : button('Pause', 'pause-circle', () => setPaused({ name }, true), 'default')}`,

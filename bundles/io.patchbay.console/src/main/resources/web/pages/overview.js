@@ -1,11 +1,11 @@
 import { bytes, compact, duration, integer, percent, plural } from '../core/format.js';
-import { history, monitor } from '../core/monitor.js';
+import { activeAlarms, history, monitor, monitoredNodes, otherNodes } from '../core/monitor.js';
 import { ALL_REALMS } from '../core/realms.js';
 import { link } from '../core/router.js';
 import { Report, trafficPath } from '../core/traffic.js';
 import { html, nothing } from '../core/view.js';
 import { POWERS_OF_TWO, chart } from '../ui/chart.js';
-import { card, figures, icon, loaded } from '../ui/elements.js';
+import { badge, card, figures, icon, loaded } from '../ui/elements.js';
 import { nodeTotals, realmTotals, totalCharts, totalFigures } from './traffic.js';
 
 const CHARTS = [
@@ -42,26 +42,30 @@ function keyFigures(scrape) {
   ]);
 }
 
-function alarmList(alarms) {
-  return html`
+function alarmCard(alarms) {
+  const nodes = monitoredNodes();
+  const allClear = nodes ? `No active alarms on ${nodes.join(', ')}.` : 'No active alarms on this node.';
+  return card('Alarms', html`
     <ul class="list-group list-group-flush alarms">
       ${alarms.length ? nothing : html`
-        <li class="list-group-item"><span class="text-success">${icon('check-circle-fill')}</span>No active alarms.</li>`}
-      ${alarms.map(({ level, text, page }) => html`
+        <li class="list-group-item"><span class="text-success">${icon('check-circle-fill')}</span>${allClear}</li>`}
+      ${alarms.map(({ level, node, text, page }) => html`
         <li class="list-group-item">
           <span class="text-${level}">${icon(level === 'danger' ? 'exclamation-octagon-fill' : 'exclamation-triangle-fill')}</span>
           <span class="visually-hidden">${level === 'danger' ? 'Critical:' : 'Warning:'}</span>
-          <span>${text}</span>
+          <span>${node ? badge(node) : nothing} ${text}</span>
           ${page ? html`<a class="ms-auto" href=${link(page)}>Inspect</a>` : nothing}
         </li>`)}
-    </ul>`;
+      ${otherNodes.error?.status ? html`
+        <li class="list-group-item text-body-secondary">The alarms of other nodes are unknown: ${otherNodes.error.message}</li>` : nothing}
+    </ul>`);
 }
 
 export const overviewPage = {
   id: 'overview',
   title: 'Overview',
   icon: 'speedometer2',
-  description: 'The last five minutes of the cluster, and the state of this node.',
+  description: 'The traffic of the last five minutes and the alarms of all nodes.',
   open() {
     const totals = new Report(trafficPath(ALL_REALMS));
     return {
@@ -69,9 +73,9 @@ export const overviewPage = {
       isLive: true,
       view: () => html`
         ${loaded(totals, (data) => totalFigures(ALL_REALMS, data))}
-        ${monitor.data ? card('Alarms of this node', alarmList(monitor.data.alarms)) : nothing}
+        ${monitor.data ? alarmCard(activeAlarms()) : nothing}
         ${totals.data ? html`${totalCharts(totals.data)}${realmTotals(totals.data)}${nodeTotals(totals.data)}` : nothing}
-        <h2 class="mt-2">This node, since the console was opened</h2>
+        <h2 class="mt-2">${otherNodes.data ? `Node ${otherNodes.data.localNode}` : 'This node'}, since the console was opened</h2>
         ${loaded(monitor, ({ scrape }) => html`
           ${keyFigures(scrape)}
           <div class="columns">${CHARTS.map((spec) => card(spec.title, chart(spec, history)))}</div>`)}`,

@@ -59,9 +59,14 @@ function showCallees(realm, { entry_id: id, uri }) {
     () => api.get(`${realmPath(realm)}/registrations/${id}/callees`),
     (callees) => html`
       <ul class="list-unstyled mb-0">
-        ${callees.slice(0, MAX_LISTED_CALLEES).map(({ session_id: search }) => html`
-          <li><a href=${link('sessions', { realm, search })}>Session ${search}</a></li>`)}
+        ${callees.slice(0, MAX_LISTED_CALLEES).map(({ session_id: session }) => html`
+          <li>${sessionLink({ realm, session }, `Session ${session}`)}</li>`)}
       </ul>`);
+}
+
+function firstCallees(realm, { first_callees: first, callees }) {
+  const links = first.map(({ session, authid }) => sessionLink({ realm, session }, truncated(authid)));
+  return withNote(links, callees > first.length && `and ${integer(callees - first.length)} more`);
 }
 
 export const sessionsPage = {
@@ -107,9 +112,9 @@ export const registrationsPage = {
       { title: 'Procedure', cell: (row) => mono(row.uri) },
       { title: 'Match', cell: (row) => badge(row.match_policy) },
       { title: 'Invocation policy', cell: (row) => row.invoke },
+      { title: 'Callees', cell: (row) => firstCallees(params.realm, row) },
       { title: 'Other nodes', cell: (row) => badges(row.other_nodes) },
       { title: 'Created', cell: (row) => dateTime(row.created) },
-      { title: 'Callees', isNumeric: true, cell: (row) => integer(row.callees) },
     ],
     actions: (row) => html`
       ${iconButton(`Show the callees of ${row.uri}`, 'people', () => showCallees(params.realm, row))}

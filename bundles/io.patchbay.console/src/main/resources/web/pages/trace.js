@@ -14,7 +14,9 @@ import { sessionLink } from './routing.js';
 
 const MAX_STEPS = 2000;
 const DURATIONS_S = { '1 minute': 60, '5 minutes': 300, '10 minutes': 600 };
-const LEVELS = { allowed: 'success', denied: 'danger', dropped: 'danger', routed: 'primary', bridged: 'primary' };
+const LEVELS = {
+  allowed: 'success', denied: 'danger', dropped: 'danger', routed: 'primary', bridged: 'primary', filtered: 'warning', unmatched: 'warning',
+};
 
 /** The latest trace of each realm. */
 const traces = new Map();
@@ -129,6 +131,7 @@ export const tracePage = {
   icon: 'activity',
   description: 'Follow each step of the matching messages on all nodes. A trace ends by itself and is audited.',
   isPerRealm: true,
+  prefersTenant: true,
   open({ realm, authid, session, uri }) {
     const steps = new Resource(async () => {
       const trace = traces.get(realm);

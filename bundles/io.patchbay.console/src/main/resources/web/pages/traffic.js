@@ -1,11 +1,14 @@
 // The totals of the cluster or of one realm, and the quotas of a realm.
 
+import { MASTER_REALM, api, tenantRealm } from '../core/api.js';
 import { bytes, compact, integer, plural } from '../core/format.js';
+import { realmPath } from '../core/realms.js';
 import { link } from '../core/router.js';
 import { Report, trafficPath } from '../core/traffic.js';
-import { html } from '../core/view.js';
+import { html, nothing } from '../core/view.js';
 import { POWERS_OF_TWO, chart } from '../ui/chart.js';
-import { card, emptyState, figures, loaded, mono } from '../ui/elements.js';
+import { button, card, emptyState, figures, loaded, mono } from '../ui/elements.js';
+import { formDialog, toastFailure } from '../ui/overlays.js';
 import { unansweredWarning } from '../ui/report.js';
 import { table } from '../ui/table.js';
 
@@ -85,8 +88,42 @@ const QUOTAS = {
     { title: 'Limit', isNumeric: true, cell: ({ limit }) => (Number.isFinite(limit) ? integer(limit) : limit) },
     { title: 'Times exceeded', isNumeric: true, cell: (row) => integer(row.exceeded) },
   ],
-  empty: emptyState('speedometer', 'No quotas', 'An operator sets them in the member "quotas" of the realm.'),
+  empty: emptyState('speedometer', 'No quotas', 'Only the limits of the router apply to this realm.'),
 };
+
+/** The quotas of a realm, each followed by its counterpart for one user or session. */
+const QUOTA_NAMES = [
+  'sessions_max', 'user_sessions_max',
+  'subscriptions_max', 'session_subscriptions_max',
+  'durable_subscriptions_max', 'user_durable_subscriptions_max',
+  'registrations_max', 'session_registrations_max',
+  'messages_per_s', 'session_messages_per_s',
+  'bytes_per_s', 'session_bytes_per_s',
+];
+
+async function editQuotas(realm) {
+  const { quotas = {} } = await api.get(realmPath(realm));
+  formDialog({
+    title: `Quotas of ${realm}`,
+    text: 'Enter a number, a size such as 4MiB for bytes, or "unlimited". An empty quota is inherited from the prototype.',
+    fields: QUOTA_NAMES.map((name) =>
+      ({ name, label: name, member: `quotas/${name}`, value: String(quotas[name] ?? ''), isHalfWidth: true })),
+    action: async (values) => {
+      const entries = Object.entries({ ...quotas, ...values })
+        .filter(([, value]) => value !== '')
+        .map(([name, value]) => [name, /^\d+$/.test(value) ? Number(value) : value]);
+      await api.put(realmPath(realm), { quotas: Object.fromEntries(entries) });
+      return `Updated the quotas of ${realm}.`;
+    },
+  });
+}
+
+function quotaCard(realm, { nodes }) {
+  const rows = nodes.flatMap(quotaRows).filter(({ limit }) => limit !== 'unlimited');
+  const isEditable = !tenantRealm() && realm !== MASTER_REALM;
+  return card('Quotas', table(rows, QUOTAS),
+    isEditable ? button('Edit quotas', 'pencil', () => editQuotas(realm).catch(toastFailure), 'default') : nothing);
+}
 
 export const trafficPage = {
   id: 'traffic',
@@ -94,6 +131,7 @@ export const trafficPage = {
   icon: 'graph-up',
   description: 'The last five minutes of a realm on all nodes. Quotas apply to each node.',
   isPerRealm: true,
+  prefersTenant: true,
   open({ realm }) {
     const totals = new Report(trafficPath(realm));
     return {
@@ -102,7 +140,7 @@ export const trafficPage = {
       view: () => loaded(totals, (data) => html`
         ${totalFigures(realm, data)}
         ${totalCharts(data)}
-        ${card('Quotas', table(data.nodes.flatMap(quotaRows).filter(({ limit }) => limit !== 'unlimited'), QUOTAS))}
+        ${quotaCard(realm, data)}
         ${nodeTotals(data)}`),
     };
   },

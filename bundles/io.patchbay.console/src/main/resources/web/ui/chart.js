@@ -7,6 +7,9 @@ import uPlot from '../lib/uplot/uPlot.esm.js';
 const HEIGHT = 180;
 const MIN_WINDOW_S = 30;
 
+/** uPlot's own increments jump from one to five minutes, which leaves a single label. */
+const TIME_INCREMENTS_S = [5, 10, 15, 30, 60, 90, 120];
+
 /** The increments of an axis that shows bytes. */
 export const POWERS_OF_TWO = Array.from({ length: 44 }, (_, exponent) => 2 ** exponent);
 
@@ -79,7 +82,8 @@ class TimeChart extends HTMLElement {
         y: { range: (plot, min, max) => [0, Math.max(1.15 * (max ?? 0), minRange)] },
       },
       axes: [
-        { ...axis, size: 28, space: 90, grid: { show: false }, values: (plot, ticks) => ticks.map((s) => time(1000 * s)) },
+        { ...axis, size: 28, space: 60, incrs: TIME_INCREMENTS_S, grid: { show: false },
+          values: (plot, ticks) => ticks.map((s) => time(1000 * s)) },
         { ...axis, size: 62, space: 36, incrs: increments, grid: { stroke: color('--pb-grid'), width: 1 },
           values: (plot, ticks) => ticks.map(format) },
       ],

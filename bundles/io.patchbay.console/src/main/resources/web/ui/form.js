@@ -15,6 +15,13 @@ export class FieldError extends Error {
   }
 }
 
+/** Splits an error of the router that has a line for each invalid member, and attributes the parts to their fields. */
+function locateAll(error, fields) {
+  const lines = error.message.split('\n');
+  const isList = lines.length > 1 && lines.every((line) => INVALID_MEMBER.test(line));
+  return (isList ? lines.map((line) => new Error(line)) : [error]).map((part) => locate(part, fields));
+}
+
 /** Attributes an error of the router to the field for the invalid member, if there is one. */
 function locate(error, fields) {
   const [, pointer, problem] = INVALID_MEMBER.exec(error.message) ?? [];
@@ -37,7 +44,10 @@ function initialInput({ type, value, options }) {
   }
 }
 
-function parseInput({ name, type, label }, input) {
+function parseInput({ name, type, label, isRequired }, input) {
+  if (isRequired && input === '') {
+    throw new FieldError(name, `${label} is required.`);
+  }
   switch (type) {
     case 'json':
       try {
@@ -61,7 +71,7 @@ function parseInput({ name, type, label }, input) {
  */
 export class Form {
   input;
-  error = null;
+  #errors = [];
   isBusy = false;
   #id = `form${++lastFormId}`;
   #fields;
@@ -79,17 +89,26 @@ export class Form {
       return;
     }
     this.isBusy = true;
-    this.error = null;
+    this.#errors = [];
     update();
+    const values = {};
+    for (const field of this.#visibleFields()) {
+      try {
+        values[field.name] = parseInput(field, this.input[field.name]);
+      } catch (error) {
+        this.#errors.push(error);
+      }
+    }
     try {
-      const entries = this.#visibleFields().map((field) => [field.name, parseInput(field, this.input[field.name])]);
-      await this.#onSubmit(Object.fromEntries(entries));
+      if (this.#errors.length === 0) {
+        await this.#onSubmit(values);
+      }
     } catch (error) {
-      this.error = locate(error, this.#visibleFields());
+      this.#errors = locateAll(error, this.#visibleFields());
     }
     this.isBusy = false;
     update();
-    queueMicrotask(() => this.#showInvalidField());
+    queueMicrotask(() => this.#showInvalidFields());
   }
 
   view(submitLabel, { intro = nothing, secondary = nothing, style = 'primary' } = {}) {
@@ -103,13 +122,13 @@ export class Form {
         ${this.#fields.filter(isMember).map((field) => (visible.includes(field) ? this.#field(field) : nothing))}
       </div>`;
     return keyed(this.#id, html`
-      <form @submit=${onSubmit}>
+      <form novalidate @submit=${onSubmit}>
         ${intro}
         ${group((field) => !field.isAdvanced)}
         ${visible.some((field) => field.isAdvanced)
           ? html`<details class="advanced"><summary>More settings</summary>${group((field) => field.isAdvanced)}</details>`
           : nothing}
-        ${this.error && !visible.some(({ name }) => name === this.error.field) ? alert(sentence(this.error.message)) : nothing}
+        ${this.#errors.filter(({ field }) => !visible.some(({ name }) => name === field)).map(({ message }) => alert(sentence(message)))}
         <div class="form-buttons">
           ${secondary}
           <button type="submit" class="btn btn-${style}" aria-busy=${this.isBusy}>
@@ -120,10 +139,10 @@ export class Form {
       </form>`);
   }
 
-  #showInvalidField() {
-    const control = this.error?.field && document.getElementById(`${this.#id}-${this.error.field}`);
-    control?.closest('details')?.toggleAttribute('open', true);
-    control?.focus();
+  #showInvalidFields() {
+    const controls = this.#errors.map(({ field }) => document.getElementById(`${this.#id}-${field}`));
+    controls.forEach((control) => control?.closest('details')?.toggleAttribute('open', true));
+    controls[0]?.focus();
   }
 
   #visibleFields() {
@@ -138,7 +157,7 @@ export class Form {
   #field(field) {
     const id = `${this.#id}-${field.name}`;
     const helpId = field.help ? `${id}-help` : nothing;
-    const isInvalid = this.error?.field === field.name;
+    const error = this.#errors.find((candidate) => candidate.field === field.name);
     let content;
     if (field.type === 'checks') {
       content = this.#checks(field, helpId);
@@ -156,9 +175,9 @@ export class Form {
       content = html`<label for=${id} class="form-label">${field.label}</label>${this.#control(field, id, helpId)}`;
     }
     return html`
-      <div class="${field.isHalfWidth ? 'half' : ''} ${isInvalid ? 'invalid' : ''}">
+      <div class="${field.isHalfWidth ? 'half' : ''} ${error ? 'invalid' : ''}">
         ${content}
-        ${isInvalid ? html`<div class="form-text text-danger-emphasis text-break" role="alert">${this.error.message}</div>` : nothing}
+        ${error ? html`<div class="form-text text-danger-emphasis text-break" role="alert">${error.message}</div>` : nothing}
         ${field.help ? html`<div id=${helpId} class="form-text">${field.help}</div>` : nothing}
       </div>`;
   }
@@ -211,7 +230,7 @@ export class Form {
       case 'file':
         return html`
           <input id=${id} name=${field.name} type="file" class="form-control" aria-describedby=${helpId}
-            ?required=${field.isRequired} @change=${(event) => this.#set(field, event.target.files[0])}>`;
+            ?required=${field.isRequired} @change=${(event) => this.#set(field, event.target.files[0] ?? '')}>`;
       default:
         return html`
           <input id=${id} name=${field.name} type=${field.type === 'password' ? 'password' : 'text'}

@@ -35,7 +35,7 @@ function toValue({ type }, input) {
 }
 
 /** Returns a copy of an object with a value at a path. Removes an empty value and the objects that it leaves empty. */
-function withValue(object, [name, ...rest], value) {
+export function withValue(object, [name, ...rest], value) {
   if (name === undefined) {
     return value === '' ? undefined : value;
   }

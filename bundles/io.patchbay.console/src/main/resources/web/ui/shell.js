@@ -2,7 +2,7 @@
 
 import { currentLogin, logOut, tenantRealm } from '../core/api.js';
 import { plural } from '../core/format.js';
-import { monitor } from '../core/monitor.js';
+import { activeAlarms, monitor, monitoredNodes } from '../core/monitor.js';
 import { ALL_REALMS, realms } from '../core/realms.js';
 import { link, navigate } from '../core/router.js';
 import { currentTheme, toggleTheme } from '../core/theme.js';
@@ -44,11 +44,14 @@ function health() {
   if (monitor.error) {
     return monitor.error.status ? status('No metrics', 'secondary') : status('Unreachable', 'danger');
   }
-  const alarms = monitor.data?.alarms;
+  const alarms = activeAlarms();
   if (!alarms) {
     return status('Connecting', 'secondary');
   }
-  return alarms.length ? status(plural(alarms.length, 'alarm'), alarms[0].level) : status('Healthy', 'success');
+  if (alarms.length) {
+    return status(plural(alarms.length, 'alarm'), alarms[0].level);
+  }
+  return status(monitoredNodes() ? 'No alarms' : 'No alarms on this node', 'success');
 }
 
 function header() {

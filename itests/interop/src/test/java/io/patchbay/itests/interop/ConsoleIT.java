@@ -135,12 +135,15 @@ class ConsoleIT {
         user.choose("Call").fill("Arguments", "[42]").click("Call").sees("result com.shop.echo");
         user.choose("Subscribe").click("Subscribe").sees("subscribed com.shop.echo");
         user.choose("Publish").click("Publish").sees("event com.shop.echo").checkAccessibility();
-        user.visit("Registrations").sees("com.shop.echo exact single");
+        user.visit("Registrations").sees("com.shop.echo exact single ann");
+        user.click("ann").sees("1 registration");
         user.visit("Subscriptions").sees("com.shop.echo exact");
         user.visit("Trace").sees("answered").checkAccessibility().click("Stop").sees("Ended");
         user.visit("Top URIs").click("Mean duration").sees("com.shop.echo procedure in com.shop");
         user.visit("Top sessions").click("Queue").click("ann").sees("1 registration");
-        user.checkAccessibility().visit("Audit log").sees("bondy.trace.stop");
+        user.checkAccessibility().visit("Audit log").sees("bondy.trace.stop com.shop. ");
+        user.visit("Traffic and quotas").click("Edit quotas").fill("sessions_max", "77");
+        user.submit("Save").sees("sessions_max first 1 77");
 
         user.visit("Grants").click("Edit the grant to user/ann on com.shop.echo");
         user.choose("wamp.call").submit("Save").sees("exact wamp.publish wamp.register");
@@ -244,11 +247,17 @@ class ConsoleIT {
         webhook.start();
         try {
             user.visit("Bridges").click("Add link").fill("Name", "erp").fill("Connector", "http");
-            user.fill("URL", "ftp://erp").click("Add").sees("URL is").checkAccessibility();
+            user.fill("Name", "").click("Add").sees("Name is required").sees("URL is required");
+            browser.evaluate("document.querySelector('details').open = true");
+            user.fill("Name", "erp").fill("URL", "ftp://erp").fill("Connections", "many");
+            user.click("Add").sees("URL is \"ftp").sees("Connections is").checkAccessibility();
+            user.fill("Connections", "");
             user.fill("URL", "http://127.0.0.1:" + webhook.getAddress().getPort()).submit("Add");
             user.click("Edit link erp").submit("Save");
             user.click("Add mapping").fill("Name", "orders").fill("Realm", "realm1");
-            user.fill("WAMP topic", "com.orders").submit("Add").sees("com.orders in realm1");
+            user.fill("WAMP topic", "com.typo").submit("Add").click("Edit mapping orders");
+            user.fill("WAMP topic", "com.orders").checkAccessibility().submit("Save");
+            user.sees("com.orders in realm1");
             user.sees("Running").click("Pause orders").sees("→ erp Paused");
 
             browser.evaluate("location.hash = '#/playground?realm=realm1&uri=com.orders'");
@@ -298,11 +307,14 @@ class ConsoleIT {
     }
 
     @Test
-    void showsNodeThatJoinsAndDies() {
+    void showsNodeThatJoinsAndDies() throws IOException {
         user.visit("Cluster").sees("This node runs alone");
 
         try (RunningRouter second = startNode("second", "127.0.0.1:" + router.port("cluster"))) {
             user.sees("second Connected 127.0.0.1:");
+            Files.writeString(folder.resolve("second/deploy/other.jar"), "not a jar");
+            user.visit("Overview").sees("other.jar (bundle failed)").sees("Node first, since");
+            user.visit("Cluster");
             second.kill();
             user.await("driver.find('button', 'Forget second')").checkAccessibility();
         }
