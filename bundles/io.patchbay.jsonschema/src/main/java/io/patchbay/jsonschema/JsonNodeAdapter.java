@@ -45,28 +45,39 @@ final class JsonNodeAdapter implements JsonNode {
     }
 
     static JsonNodeAdapter of(@Nullable Object value, String pointer) {
-        return of(value, pointer, node -> {});
+        return of(value, pointer, entered -> {}, node -> {});
     }
 
     /**
-     * @param onCreated called for each node of the tree; may throw to limit its size
+     * @param onEntered called with the pointer of each node, before those of its descendants are
+     *     built; may throw to limit the size of the tree
+     * @param onCreated called for each node of the tree
      * @throws ValidationAbortedException if a number is NaN or infinite
      */
     static JsonNodeAdapter of(
-            @Nullable Object value, String pointer, Consumer<JsonNode> onCreated) {
+            @Nullable Object value,
+            String pointer,
+            Consumer<String> onEntered,
+            Consumer<JsonNode> onCreated) {
+        onEntered.accept(pointer);
         List<JsonNode> items = List.of();
         Map<String, JsonNode> fields = Map.of();
         if (value instanceof Collection<?> list) {
             items = new ArrayList<>(list.size());
             for (Object item : list) {
-                items.add(of(item, JsonPointer.item(pointer, items.size()), onCreated));
+                items.add(of(item, JsonPointer.item(pointer, items.size()), onEntered, onCreated));
             }
         } else if (value instanceof Map<?, ?> map) {
             fields = LinkedHashMap.newLinkedHashMap(map.size());
             for (Map.Entry<?, ?> field : map.entrySet()) {
                 String name = String.valueOf(field.getKey());
                 fields.put(
-                        name, of(field.getValue(), JsonPointer.member(pointer, name), onCreated));
+                        name,
+                        of(
+                                field.getValue(),
+                                JsonPointer.member(pointer, name),
+                                onEntered,
+                                onCreated));
             }
         }
         var node = new JsonNodeAdapter(value, pointer, items, fields);

@@ -73,7 +73,7 @@ final class SchemaEvaluation {
      * @throws ValidationAbortedException if a limit other than the memory budget is exceeded
      */
     <T> T run(@Nullable Object value, Function<JsonNode, T> validator) {
-        JsonNode root = JsonNodeAdapter.of(value, "", this::onNodeCreated);
+        JsonNode root = JsonNodeAdapter.of(value, "", this::chargeNode, this::onNodeCreated);
         CURRENT.set(this);
         try {
             return validator.apply(root);
@@ -82,9 +82,12 @@ final class SchemaEvaluation {
         }
     }
 
+    /** A pointer repeats the keys of all enclosing objects. */
+    private void chargeNode(String pointer) {
+        memory.charge(NODE_BYTES + 2L * pointer.length());
+    }
+
     private void onNodeCreated(JsonNode node) {
-        // A pointer repeats the keys of all enclosing objects.
-        memory.charge(NODE_BYTES + 2L * node.getJsonPointer().length());
         long size = 1L + (node.isString() ? node.asString().length() / CHARACTERS_PER_STEP : 0);
         long initial = Math.min(MAX_INITIAL_STEPS, remainingSteps + INITIAL_STEPS_PER_UNIT * size);
         remainingSteps = Math.max(initial, remainingSteps + FURTHER_STEPS_PER_UNIT * size);

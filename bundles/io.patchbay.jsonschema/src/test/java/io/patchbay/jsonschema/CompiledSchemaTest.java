@@ -235,6 +235,15 @@ class CompiledSchemaTest {
                 .isInstanceOf(DecodeLimitException.class);
     }
 
+    /** The innermost value would abort the validation in another way if it were reached. */
+    @Test
+    void chargesLongKeyBeforeItIsCopiedForEachLevel() {
+        var body = Map.of("k".repeat(100_000), List.of(List.of(List.of(Double.NaN))));
+
+        assertThatThrownBy(() -> schema.validate(body, new DecodeBudget(250_000, bytes -> true)))
+                .isInstanceOf(DecodeLimitException.class);
+    }
+
     private static Object nestedList(int depth) {
         return depth == 0 ? List.of() : List.of(nestedList(depth - 1));
     }
