@@ -146,6 +146,10 @@ final class DocumentReader {
         if (!isValid || uri.toString().length() > Uri.MAX_LENGTH) {
             throw json.invalid(isExact ? "a URI" : "a URI pattern");
         }
+        int limit = Uri.MAX_WILDCARD_COMPONENTS;
+        if (match == MatchPolicy.WILDCARD && uri.toString().split("\\.", -1).length > limit) {
+            throw json.invalid("a wildcard pattern of up to " + limit + " components");
+        }
         return uri;
     }
 

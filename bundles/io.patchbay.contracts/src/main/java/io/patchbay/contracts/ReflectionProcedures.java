@@ -114,7 +114,7 @@ final class ReflectionProcedures {
         if (mayUse(caller, kind, contract.uri(), contract.match())) {
             return true;
         }
-        String authid = caller.identity().authid();
+        String authid = Uri.toComponent(caller.identity().authid());
         String pattern = contract.uri().toString();
         return switch (contract.match()) {
             case EXACT -> false;

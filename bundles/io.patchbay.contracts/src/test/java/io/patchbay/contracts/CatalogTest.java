@@ -98,6 +98,15 @@ class CatalogTest {
     }
 
     @Test
+    void rejectsWildcardPatternThatCannotBeSelected() {
+        String pattern = "a" + ".".repeat(Uri.MAX_WILDCARD_COMPONENTS);
+        String entry = "{'kind': 'topic', 'match_policy': 'wildcard', 'uri': '" + pattern + "'}";
+
+        assertThatThrownBy(() -> node.load(document("api", "enforce", entry)))
+                .hasMessageContaining("57 components");
+    }
+
+    @Test
     void givesEachUriToOneEntry() {
         node.load(document("first", "off", TOPIC));
 

@@ -44,7 +44,11 @@ final class ContractsFixture implements AutoCloseable {
     }
 
     /** A session of the realm {@code a} that may call and subscribe below one prefix. */
-    record Ann(String prefix) implements Session, SessionPermissions {
+    record Ann(String authid, String prefix) implements Session, SessionPermissions {
+        Ann(String prefix) {
+            this("ann", prefix);
+        }
+
         @Override
         public long id() {
             return 7;
@@ -57,7 +61,7 @@ final class ContractsFixture implements AutoCloseable {
 
         @Override
         public Identity identity() {
-            return new Identity("ann", "user", "password", Identity.REALM_USER, Dict.EMPTY);
+            return new Identity(authid, "user", "password", Identity.REALM_USER, Dict.EMPTY);
         }
 
         @Override

@@ -53,6 +53,13 @@ class ReflectionTest {
     }
 
     @Test
+    void listsPatternsForUserWhoseNameIsEncoded() {
+        node.caller = new ContractsFixture.Ann("ann@example.com", "user.ann@example%2Ecom.");
+
+        assertThat(list("topic")).containsExactly("user.", "user..changed");
+    }
+
+    @Test
     void describesDeclaredAndMatchingUris() {
         assertThat(describe("procedure", "user.ann.add"))
                 .containsEntry("description", "Adds.")

@@ -84,7 +84,7 @@ final class Resources {
     }
 
     private static Mono<Boolean> isOwnAllowed(McpRequest request, OfferedResource template) {
-        String authid = request.wamp().identity().authid();
+        String authid = Uri.toComponent(request.wamp().identity().authid());
         return template.contract().match() == MatchPolicy.PREFIX
                 ? request.isAllowed(
                         Action.SUBSCRIBE,

@@ -1,6 +1,8 @@
 package io.patchbay.wamp;
 
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.HexFormat;
 
 /**
  * A WAMP URI, which identifies a topic, procedure, error or realm. Immutable.
@@ -11,6 +13,11 @@ import java.security.SecureRandom;
 public final class Uri implements Comparable<Uri> {
     /** The maximum number of characters in a topic or procedure that the router accepts. */
     public static final int MAX_LENGTH = 1024;
+
+    /** The maximum number of components in a wildcard pattern that the router accepts. */
+    public static final int MAX_WILDCARD_COMPONENTS = 57;
+
+    private static final HexFormat PERCENT = HexFormat.of().withPrefix("%").withUpperCase();
 
     private static final int LOOSE = 1;
     private static final int STRICT = 2;
@@ -38,6 +45,30 @@ public final class Uri implements Comparable<Uri> {
     /** Wraps a string without validating it. */
     public static Uri of(String text) {
         return new Uri(text);
+    }
+
+    /**
+     * Returns a name as one URI component, as it replaces {@code {authid}} in a grant: dots, {@code
+     * #}, {@code %} and whitespace are percent-encoded in UTF-8. Returns the same instance if it
+     * has none of them.
+     */
+    public static String toComponent(String name) {
+        if (isVerbatim(name)) {
+            return name;
+        }
+        var component = new StringBuilder();
+        for (char c : name.toCharArray()) {
+            String text = String.valueOf(c);
+            // An unpaired surrogate has no UTF-8 form. It stays, and matches no valid URI.
+            boolean isKept = Character.isSurrogate(c) || isVerbatim(text);
+            component.append(
+                    isKept ? text : PERCENT.formatHex(text.getBytes(StandardCharsets.UTF_8)));
+        }
+        return component.toString();
+    }
+
+    private static boolean isVerbatim(String text) {
+        return !text.contains(".") && !text.contains("%") && of(text).isValid(UriRule.LOOSE);
     }
 
     /** Returns whether this is a valid concrete URI under the rule, with no empty components. */

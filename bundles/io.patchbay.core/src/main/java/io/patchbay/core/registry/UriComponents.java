@@ -1,5 +1,7 @@
 package io.patchbay.core.registry;
 
+import io.patchbay.wamp.Uri;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * numerically smallest shape takes precedence.
  */
 final class UriComponents {
-    private static final int MAX_COMPONENTS = 57;
+    private static final int MAX_COMPONENTS = Uri.MAX_WILDCARD_COMPONENTS;
 
     private final String text;
 

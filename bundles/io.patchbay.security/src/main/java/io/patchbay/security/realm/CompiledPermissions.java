@@ -1,7 +1,6 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.security.record.AuthidPattern;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -76,9 +75,7 @@ final class CompiledPermissions {
 
     /** Returns the permissions of one user, which share the indexes and the cache with these. */
     CompiledPermissions forUser(String authid) {
-        return hasPerUserGrants
-                ? new CompiledPermissions(this, AuthidPattern.toComponent(authid))
-                : this;
+        return hasPerUserGrants ? new CompiledPermissions(this, Uri.toComponent(authid)) : this;
     }
 
     /**

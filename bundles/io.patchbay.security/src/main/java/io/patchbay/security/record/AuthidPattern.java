@@ -1,12 +1,8 @@
 package io.patchbay.security.record;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.UriRule;
 
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,8 +14,6 @@ import java.util.stream.Stream;
  */
 public record AuthidPattern(String text, String prefix) {
     public static final String PLACEHOLDER = "{authid}";
-
-    private static final HexFormat PERCENT = HexFormat.of().withPrefix("%").withUpperCase();
 
     /** Returns the pattern, or empty if the URI has no placeholder or uses it incorrectly. */
     public static Optional<AuthidPattern> of(Uri uri, MatchPolicy match) {
@@ -66,31 +60,9 @@ public record AuthidPattern(String text, String prefix) {
     }
 
     /**
-     * Returns an authid as a URI component: dots, {@code #}, {@code %} and whitespace are
-     * percent-encoded in UTF-8. Returns the same instance if it has none of them.
-     */
-    public static String toComponent(String authid) {
-        if (isVerbatim(authid)) {
-            return authid;
-        }
-        var component = new StringBuilder();
-        for (char c : authid.toCharArray()) {
-            String text = String.valueOf(c);
-            // An unpaired surrogate has no UTF-8 form. It stays, and matches no valid URI.
-            boolean isKept = Character.isSurrogate(c) || isVerbatim(text);
-            component.append(isKept ? text : PERCENT.formatHex(text.getBytes(UTF_8)));
-        }
-        return component.toString();
-    }
-
-    private static boolean isVerbatim(String text) {
-        return !text.contains(".") && !text.contains("%") && Uri.of(text).isValid(UriRule.LOOSE);
-    }
-
-    /**
      * Returns the pattern of one user.
      *
-     * @param component a non-empty result of {@link #toComponent}
+     * @param component a non-empty result of {@link Uri#toComponent}
      */
     public Uri expand(String component) {
         return Uri.of(text.replace(PLACEHOLDER, component));
