@@ -75,8 +75,12 @@ final class ContractValidator implements MetricSource {
         if (isResult && message.isProgress()) {
             return Verdict.accept(); // a contract describes only the final result
         }
+        RealmCatalog realm = catalog.of(message.session().realm());
+        if (message.kind() == MessageKind.ERROR && isExempt(realm, message.uri())) {
+            return Verdict.accept();
+        }
         Uri uri = Objects.requireNonNullElse(message.error(), message.uri());
-        CatalogEntry entry = catalog.of(message.session().realm()).find(kindOf(message), uri);
+        CatalogEntry entry = realm.find(kindOf(message), uri);
         if (entry == null) {
             return Verdict.accept();
         }
@@ -88,6 +92,12 @@ final class ContractValidator implements MetricSource {
                 .validate(message)
                 .map(violation -> onViolation(message, entry, violation))
                 .orElseGet(Verdict::accept);
+    }
+
+    /** The selector of a less specific entry also matches a procedure that is not validated. */
+    private static boolean isExempt(RealmCatalog realm, Uri procedure) {
+        CatalogEntry entry = realm.find(Kind.PROCEDURE, procedure);
+        return entry == null || entry.validation() == Validation.OFF;
     }
 
     private static Kind kindOf(InterceptedMessage message) {

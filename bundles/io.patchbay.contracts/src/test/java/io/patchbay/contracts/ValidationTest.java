@@ -8,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.intercept.InterceptedMessage;
 import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Verdict;
+import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.codec.CodecCache;
+import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +163,48 @@ class ValidationTest {
                 .isInstanceOf(Verdict.Reject.class);
         assertThat(send(MessageKind.CALL, "{}", Payload.EMPTY, true)).isEqualTo(Verdict.accept());
         assertThat(send(MessageKind.RESULT, progress, INVALID, false)).isEqualTo(Verdict.accept());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    [], {'title': 7, 'title': 'a'}|/kwargs/title
+                    [], {'title': 'a', 'tags': {'\\ud800': 1, '\\ud801': 2}}|/kwargs/tags/\ufffd
+                    [0, [{'a': 1}, {'a': 1, 'a': 2}]]|/args/1/1/a
+                    """)
+    void rejectsKeyOfWhichOnlyOneValueWouldBeValidated(String tail, String field) {
+        node.load(document("api", "enforce", ENTRIES));
+
+        var rejection = (Verdict.Reject) send(MessageKind.CALL, encoded(tail));
+
+        assertThat(rejection.message()).endsWith(field + " occurs more than once");
+        assertThat(send(MessageKind.CALL, encoded("[], {'title': 'a', 'tags': ['b', 'b']}")))
+                .isEqualTo(Verdict.accept());
+    }
+
+    private static Payload encoded(String tail) {
+        byte[] result =
+                ("[50, 1, {}, " + tail + "]").replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        MessageCodec codec = new CodecCache().of(new JsonSerializer());
+        return ((Message.Result) codec.decode(result, 0, result.length)).payload();
+    }
+
+    @Test
+    void exemptsErrorsOfEntryFromEnforcedPattern() {
+        node.load(
+                document(
+                        "api",
+                        "enforce",
+                        """
+                        {'kind': 'procedure', 'uri': '', 'match_policy': 'prefix'},
+                        {'kind': 'procedure', 'uri': 'x', 'validation': 'off'},
+                        {'kind': 'error', 'uri': 'failed', 'args_schema': {}}
+                        """));
+
+        assertThat(send(MessageKind.ERROR, INVALID)).isEqualTo(Verdict.accept());
     }
 
     @Test
