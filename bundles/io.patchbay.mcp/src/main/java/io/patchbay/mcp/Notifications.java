@@ -78,6 +78,12 @@ final class Notifications {
         flush();
     }
 
+    /** Reports an update without keeping it, because no subscription bounds or pays for it. */
+    void updatedOnce(String resource) {
+        updated(resource);
+        forget(resource);
+    }
+
     /** Withdraws the pending update of a resource. */
     void forget(String resource) {
         pending.remove(update(resource));

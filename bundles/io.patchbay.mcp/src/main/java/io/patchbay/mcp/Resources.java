@@ -244,10 +244,7 @@ final class Resources {
             isLatestDropped = false;
             handle =
                     charge(ownBytes())
-                            ? session.subscribe(
-                                    topic,
-                                    WITH_RETAINED,
-                                    (id, details, payload) -> onEvent(session, details, payload))
+                            ? session.subscribe(topic, WITH_RETAINED, new Handler(session))
                             : CompletableFuture.failedStage(
                                     new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
             handle.whenComplete(
@@ -256,6 +253,31 @@ final class Resources {
                             remove();
                         }
                     });
+        }
+
+        /** Ignores a WAMP session that has been replaced. */
+        private final class Handler implements LocalSession.EventHandler {
+            private final LocalSession session;
+
+            Handler(LocalSession session) {
+                this.session = session;
+            }
+
+            @Override
+            public void onEvent(long publication, Dict details, Payload payload) {
+                if (isCurrent(session)) {
+                    update(details, payload);
+                }
+            }
+
+            /** MCP has no message for this, so a last update makes the client read the error. */
+            @Override
+            public void onRevoked() {
+                if (isCurrent(session)) {
+                    forget();
+                    notifications.updatedOnce(uri);
+                }
+            }
         }
 
         void announce(LocalSession session) {
@@ -272,10 +294,7 @@ final class Resources {
             return session.equals(wamp) && equals(subscriptions.get(topic));
         }
 
-        private void onEvent(LocalSession session, Dict details, Payload payload) {
-            if (!isCurrent(session)) {
-                return;
-            }
+        private void update(Dict details, Payload payload) {
             isLatestDropped = !charge(ownBytes() + payload.heapSize());
             latest = isLatestDropped ? null : payload;
             if (isLatestDropped) {
@@ -310,11 +329,15 @@ final class Resources {
             return true;
         }
 
-        void remove() {
+        private void forget() {
             subscriptions.remove(topic);
             notifications.forget(uri);
             charge(0);
             latest = null;
+        }
+
+        void remove() {
+            forget();
             LocalSession session = wamp;
             if (session != null) {
                 handle.thenAccept(subscribed -> release(session, subscribed));

@@ -83,6 +83,13 @@ final class FakeRealm implements LocalSessions {
                 .forEach(listener -> listener.handler.onEvent(1, Dict.EMPTY, payload));
     }
 
+    void revokeSubscriptions() {
+        for (FakeSession session : openSessions()) {
+            session.listeners.forEach(listener -> listener.handler.onRevoked());
+            session.listeners.clear();
+        }
+    }
+
     private <T> CompletionStage<T> fail(Uri error) {
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -137,6 +137,21 @@ class ResourcesTest extends McpFixture {
     }
 
     @Test
+    void revokedSubscriptionEndsAndCanBeRenewed() {
+        ann.result("resources/subscribe", NEWS);
+        realm.publish("news", Payload.of("first"));
+        Exchange stream = ann.listen();
+
+        realm.revokeSubscriptions();
+
+        assertThat(stream.events()).hasSize(2);
+        assertThat(realm.sessions.getFirst().reservedBytes).isZero();
+        ann.result("resources/subscribe", NEWS);
+        realm.publish("news", Payload.of("second"));
+        assertThat(read(NEWS)).contains("second");
+    }
+
+    @Test
     void failsReadRatherThanReturningOlderEventWithoutMemory() {
         ann.result("resources/subscribe", NEWS);
         realm.publish("news", Payload.of("first"));

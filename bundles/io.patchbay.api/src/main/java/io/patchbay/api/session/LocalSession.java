@@ -131,6 +131,12 @@ public interface LocalSession extends Session, AutoCloseable {
     @ConsumerType
     interface EventHandler {
         void onEvent(long publication, Dict details, Payload payload);
+
+        /**
+         * Called when the router has ended the subscription, as it does when the session loses the
+         * permission. No event follows, and the handle needs no release.
+         */
+        default void onRevoked() {}
     }
 
     /**

@@ -219,6 +219,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
                     public void onEvent(Message.Event event) {
                         deliver(event);
                     }
+
+                    @Override
+                    public void onRevoked(Dict details) {
+                        revoke(details.integer("subscription", 0));
+                    }
                 };
         LongFunction<Message.Request> message = id -> new Message.Subscribe(id, options, topic);
         return submit(
@@ -271,6 +276,24 @@ final class LocalClient extends InProcessSession implements LocalSession {
         listeners(listener.id).remove(listener);
         if (listeners(listener.id).isEmpty()) {
             subscriptions.remove(listener.id);
+        }
+    }
+
+    private void revoke(long subscription) {
+        List<Listener> revoked = listeners(subscription);
+        subscriptions.remove(subscription);
+        for (Listener listener : revoked) {
+            try {
+                listener.handler.onRevoked();
+            } catch (RuntimeException e) {
+                PluginGuard.logFailure(
+                        LOG,
+                        "Event handler of in-process session "
+                                + id()
+                                + " failed on a revocation; continuing",
+                        null,
+                        e);
+            }
         }
     }
 

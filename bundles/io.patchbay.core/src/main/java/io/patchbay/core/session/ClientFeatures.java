@@ -17,7 +17,8 @@ public final class ClientFeatures {
     public static final ClientFeatures LOCAL =
             NONE.with(PAYLOAD_PASSTHRU_MODE)
                     .with(ClientRole.CALLER, PROGRESSIVE_CALL_RESULTS)
-                    .with(ClientRole.CALLEE, CALL_CANCELING);
+                    .with(ClientRole.CALLEE, CALL_CANCELING)
+                    .with(ClientRole.SUBSCRIBER, Feature.SUBSCRIPTION_REVOCATION);
 
     static {
         if (Feature.values().length > Integer.SIZE) {

@@ -273,6 +273,34 @@ class LocalSessionTest {
         assertThat(handle.id()).isPositive();
     }
 
+    @Test
+    void reportsRevocationAndForgetsHandler() {
+        var revoked = new CompletableFuture<Boolean>();
+        var handler =
+                new LocalSession.EventHandler() {
+                    @Override
+                    public void onEvent(long publication, Dict details, Payload payload) {
+                        events.add(payload);
+                    }
+
+                    @Override
+                    public void onRevoked() {
+                        revoked.complete(true);
+                    }
+                };
+        kit.join().subscribe(TOPIC.toString()); // keeps the ID of the subscription
+        long id = settled(session.subscribe(TOPIC, Dict.EMPTY, handler)).id();
+
+        Uri remove = Uri.of("wamp.subscription.remove_subscriber");
+        settled(session.call(remove, Dict.EMPTY, Payload.of(id, session.id())));
+        settled(subscribe());
+        kit.join().publish(TOPIC.toString(), "one");
+        kit.settle();
+
+        assertThat(revoked).isDone();
+        assertThat(events).hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void releasesHandlersOfSameTopicIndependently(int loop) {
