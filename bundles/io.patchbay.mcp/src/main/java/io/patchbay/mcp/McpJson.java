@@ -19,11 +19,14 @@ import io.modelcontextprotocol.spec.McpSchema.JSONRPCMessage;
 import io.modelcontextprotocol.spec.McpSchema.JSONRPCRequest;
 import io.modelcontextprotocol.spec.McpSchema.JSONRPCResponse;
 import io.modelcontextprotocol.spec.McpSchema.Tool;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
 import reactor.core.publisher.Mono;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -38,6 +41,13 @@ final class McpJson {
     /** The estimated heap size of the objects for one token, which are copied while parsing. */
     private static final int TOKEN_BYTES = 160;
 
+    /**
+     * Limits written JSON, which exists in several copies. The limit of a WAMP message does not,
+     * because a payload grows up to thirteenfold as escaped text and structured content.
+     */
+    private static final long MAX_WRITTEN_BYTES =
+            Math.min(16 << 20, DecodeBudget.DEFAULT_LIMIT_BYTES / 4);
+
     /** Does not canonicalize member names, because the table would retain those of clients. */
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
@@ -50,10 +60,10 @@ final class McpJson {
                                     .build())
                     .build();
 
-    static final McpJsonMapper MAPPER =
-            new JacksonMcpJsonMapper(
-                    new ObjectMapper(FACTORY)
-                            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS));
+    private static final ObjectMapper JACKSON =
+            new ObjectMapper(FACTORY).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    static final McpJsonMapper MAPPER = new JacksonMcpJsonMapper(JACKSON);
 
     private McpJson() {}
 
@@ -118,12 +128,30 @@ final class McpJson {
         return McpError.builder(ErrorCodes.INVALID_PARAMS).message(message).build();
     }
 
-    /** Writes a value on one line. Byte arrays become Base64. */
+    /**
+     * Writes a value on one line. Byte arrays become Base64.
+     *
+     * @throws DecodeLimitException if the JSON is too large
+     */
     static byte[] write(Object value) {
+        var buffer = new LimitedBuffer();
         try {
-            return MAPPER.writeValueAsBytes(value);
+            JACKSON.writeValue(buffer, value);
+            return buffer.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw e.getCause() instanceof DecodeLimitException tooLarge
+                    ? tooLarge
+                    : new UncheckedIOException(e);
+        }
+    }
+
+    private static final class LimitedBuffer extends ByteArrayOutputStream {
+        private final DecodeBudget budget = new DecodeBudget(MAX_WRITTEN_BYTES, bytes -> true);
+
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+            budget.charge(length);
+            super.write(bytes, offset, length);
         }
     }
 

@@ -13,6 +13,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,7 +129,14 @@ final class RunningRequest implements McpStreamableServerTransport {
     }
 
     private void sendResponse(JSONRPCResponse message) {
-        byte[] json = McpJson.write(message);
+        byte[] json;
+        try {
+            json = McpJson.write(message);
+        } catch (DecodeLimitException e) {
+            metrics.dropped.increment();
+            send(error("the result is too large"));
+            return;
+        }
         if (http.exchange().reserveMemory(json.length)) {
             send(json);
         } else {

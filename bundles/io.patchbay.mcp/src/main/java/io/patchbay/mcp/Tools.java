@@ -182,13 +182,14 @@ record Tools(EndpointContext context) {
 
         @Override
         public void onProgress(Dict details, Payload part) {
-            Payload decoded;
             try {
-                decoded = part.decoded();
+                forward(part.decoded());
             } catch (DecodeLimitException e) {
                 context.metrics().dropped.increment();
-                return;
             }
+        }
+
+        private void forward(Payload decoded) {
             Map<String, Object> kwargs = decoded.kwargs();
             // MCP requires the value to increase with each notification.
             last =

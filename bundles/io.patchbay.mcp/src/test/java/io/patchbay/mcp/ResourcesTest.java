@@ -165,6 +165,14 @@ class ResourcesTest extends McpFixture {
     }
 
     @Test
+    void refusesEventThatEscapingInflates() {
+        realm.retained.put(Uri.of("news"), Payload.of("\1".repeat(3_000_000)));
+
+        assertThat(ann.request("resources/read", NEWS).message().at("/error/message").asText())
+                .contains("too large");
+    }
+
+    @Test
     void limitsSubscriptions() {
         for (int i = 0; i < 100; i++) {
             ann.result("resources/subscribe", "{'uri':'log://" + i + "'}");

@@ -208,6 +208,17 @@ class ToolsTest extends McpFixture {
         assertThat(ann.ping()).isEqualTo(200);
     }
 
+    /** The first result is too large as text, and the second together with its copy. */
+    @ParameterizedTest
+    @CsvSource({"3000000, payload_size_exceeded", "1300000, too large"})
+    void refusesResultThatEscapingInflates(int length, String error) {
+        Exchange response = ann.request("tools/call", ADD);
+
+        call().complete(Payload.of("\1".repeat(length)));
+
+        assertThat(response.message().toString()).hasSizeLessThan(1000).contains(error);
+    }
+
     @Test
     void announcesChangedCatalog() {
         Exchange stream = ann.listen();
