@@ -191,9 +191,9 @@ final class FakeRealm implements LocalSessions {
 
         private boolean permits(Uri uri) {
             String text = uri.toString();
+            String name = Uri.toComponent(identity().authid());
             return !text.contains("secret")
-                    && (!text.startsWith("user.")
-                            || text.startsWith("user." + identity().authid() + "."));
+                    && (!text.startsWith("user.") || text.startsWith("user." + name + "."));
         }
 
         @Override

@@ -74,6 +74,13 @@ class ResourcesTest extends McpFixture {
     }
 
     @Test
+    void listsOwnTemplateOfUserWhoseNameIsEncoded() {
+        JsonNode templates = connect("bob#1").result("resources/templates/list", "{}");
+
+        assertThat(templates.findValuesAsText("uriTemplate")).contains("wamp:shop:user.{p1}.cart");
+    }
+
+    @Test
     void readsRetainedEventWithoutKeepingSubscription() {
         realm.retained.put(Uri.of("user.ann.cart"), Payload.of("milk"));
         realm.retained.put(Uri.of("log.a.b"), Payload.of("line"));
