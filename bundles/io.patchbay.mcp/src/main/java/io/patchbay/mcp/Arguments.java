@@ -36,10 +36,12 @@ record Arguments(String argsKey) {
         };
     }
 
-    /** Payloads have no {@code Integer}. */
+    /** Payloads have no {@code Integer}. An infinity would pass a contract and become null. */
     private static Object widen(Object value) {
         return switch (value) {
             case Integer number -> Long.valueOf(number.longValue());
+            case Double number when number.isInfinite() ->
+                    throw McpJson.invalidParams("a number is too large");
             case Map<?, ?> members -> mapValues(members, Arguments::widen);
             case List<?> items -> mapItems(items, Arguments::widen);
             default -> value;
@@ -84,6 +86,29 @@ record Arguments(String argsKey) {
             }
         }
         return schema;
+    }
+
+    /**
+     * Returns the JSON Schema of a result. The official TypeScript client validates results by
+     * draft 7, in which {@code items} also applies to the {@code prefixItems}. It ignores {@code
+     * unevaluatedItems}, which means the same in this place.
+     */
+    Map<String, Object> toResultSchema(PayloadSchema payload) {
+        return mapValues(toSchema(payload), Arguments::renameTupleRest);
+    }
+
+    private static Object renameTupleRest(Object value) {
+        return switch (value) {
+            case Map<?, ?> members -> {
+                Map<String, Object> copy = mapValues(members, Arguments::renameTupleRest);
+                if (copy.get("prefixItems") instanceof List && copy.containsKey("items")) {
+                    copy.put("unevaluatedItems", copy.remove("items"));
+                }
+                yield copy;
+            }
+            case List<?> items -> mapItems(items, Arguments::renameTupleRest);
+            default -> value;
+        };
     }
 
     private static Object expandBoolean(Object schema) {

@@ -121,7 +121,7 @@ final class Offers {
             tool.annotations(McpJson.MAPPER.convertValue(annotations, ToolAnnotations.class));
         }
         if (contract.result().isDescribed() && !returnsContent) {
-            tool.outputSchema(arguments.toSchema(contract.result()));
+            tool.outputSchema(arguments.toResultSchema(contract.result()));
         }
         return new OfferedTool(contract.uri(), tool.build(), returnsContent);
     }

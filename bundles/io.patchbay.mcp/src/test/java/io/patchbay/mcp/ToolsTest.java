@@ -232,6 +232,26 @@ class ToolsTest extends McpFixture {
     }
 
     @Test
+    void rejectsNumberBeyondRangeOfDouble() {
+        Exchange response = ann.request("tools/call", "{'name':'add','arguments':{'a':[1e999]}}");
+
+        assertThat(response.message().at("/error/code").asInt()).isEqualTo(-32602);
+        assertThat(realm.calls).isEmpty();
+    }
+
+    @Test
+    void describesTupleInResultSoThatDraft7AcceptsIt() {
+        var result = new PayloadSchema(map("{'prefixItems':[{'items':{}}],'items':false}"), null);
+
+        assertThat(new Arguments("@args").toResultSchema(result).get("properties"))
+                .isEqualTo(
+                        map(
+                                """
+                {'@args':{'type':'array','prefixItems':[{'items':{}}],'unevaluatedItems':false}}
+                """));
+    }
+
+    @Test
     void nestsSchemaOfPositionalArguments() {
         var payload =
                 new PayloadSchema(
