@@ -72,6 +72,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <json-schema.version>1.9.1</json-schema.version>
     <re2j.version>1.8</re2j.version>
+    <mcp.version>2.2.0</mcp.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.1</junit.version>
@@ -201,6 +202,8 @@
       <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>${swagger-parser.version}</version></dependency>
       <dependency><groupId>dev.harrel</groupId><artifactId>json-schema</artifactId><version>${json-schema.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-core</artifactId><version>${mcp.version}</version></dependency>
+      <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp-json-jackson2</artifactId><version>${mcp.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>saslprep</artifactId><version>${stringprep.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId><version>${stringprep.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>

@@ -65,7 +65,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.support</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.jsonschema</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.jsonschema</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.deployer</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.core</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.security</artifactId></dependency>
@@ -106,12 +106,12 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.oauth2</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.traffic</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.contracts</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.contracts</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.rest</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.console</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.tracing</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.mcp</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.mcp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.metrics</artifactId></dependency>
 
     <!-- system/: used only by "patchbay import" -->

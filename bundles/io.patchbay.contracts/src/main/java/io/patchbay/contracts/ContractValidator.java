@@ -152,7 +152,7 @@ final class ContractValidator implements MetricSource {
                         (action, count) ->
                                 sink.counter(
                                         "patchbay_contract_violations_total",
-                                        "Messages that violated their contract.",
+                                        "Messages that violated their contract",
                                         count.doubleValue(),
                                         "action",
                                         action));
