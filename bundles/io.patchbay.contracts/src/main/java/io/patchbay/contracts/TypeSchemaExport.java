@@ -66,7 +66,20 @@ final class TypeSchemaExport {
 
     private void addPayload(Map<String, Object> members, String prefix, PayloadSchema payload) {
         members.put(prefix + "args", converter.convertArgs(payload));
-        members.put(prefix + "kwargs", converter.convertKwargs(payload));
+        members.put(prefix + "kwargs", forbidAllKeysIfEmpty(converter.convertKwargs(payload)));
+    }
+
+    /**
+     * A closed object without properties would become the TypeScript type <code>{}</code>, which
+     * accepts any keys. The added pattern changes that type, but not the meaning of the schema.
+     */
+    private static Object forbidAllKeysIfEmpty(Object schema) {
+        var keywords = new LinkedHashMap<Object, Object>(Schemas.object(schema));
+        if (Boolean.FALSE.equals(keywords.get("additionalProperties"))
+                && Schemas.object(keywords.get("properties")).isEmpty()) {
+            keywords.putIfAbsent("patternProperties", Map.of(".*", false));
+        }
+        return keywords;
     }
 
     private static Map<String, Object> closedObject(Map<String, Object> members) {

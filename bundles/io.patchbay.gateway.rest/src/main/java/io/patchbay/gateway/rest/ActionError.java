@@ -1,7 +1,9 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.rest.spec.ErrorStatusMapping;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
 import java.util.List;
@@ -23,6 +25,13 @@ record ActionError(String uri, int status, String message) {
                         ? code.intValue()
                         : statuses.forError(uri);
         return new ActionError(uri, status, message(fields).orElse(uri));
+    }
+
+    static ActionError of(WampException error, ErrorStatusMapping statuses) {
+        String uri = error.error().toString();
+        Payload payload = error.payload();
+        Map<String, Object> fields = Map.of("args", payload.args(), "kwargs", payload.kwargs());
+        return new ActionError(uri, statuses.forError(uri), message(fields).orElse(uri));
     }
 
     private static Optional<String> message(Map<String, Object> fields) {

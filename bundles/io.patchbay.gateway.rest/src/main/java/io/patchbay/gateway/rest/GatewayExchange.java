@@ -290,9 +290,8 @@ final class GatewayExchange {
                     GatewayException.response(
                             502, GatewayException.BAD_GATEWAY, "the decoded result is too large");
             case WampException wampError -> {
-                String uri = wampError.error().toString();
-                String message = String.valueOf(wampError.payload().args());
-                yield GatewayException.response(policy.statusCodes().forError(uri), uri, message);
+                ActionError error = ActionError.of(wampError, policy.statusCodes());
+                yield GatewayException.response(error.status(), error.uri(), error.message());
             }
             case null, default -> {
                 PluginGuard.logFailure(

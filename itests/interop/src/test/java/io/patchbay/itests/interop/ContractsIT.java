@@ -120,6 +120,10 @@ class ContractsIT {
                         .header("content-type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString("{}"))
                         .build();
+        HttpRequest list =
+                HttpRequest.newBuilder(invalid, (name, value) -> true)
+                        .POST(HttpRequest.BodyPublishers.ofString("[1]"))
+                        .build();
         var text = HttpResponse.BodyHandlers.ofString();
 
         try (HttpClient http = HttpClient.newHttpClient()) {
@@ -127,6 +131,7 @@ class ContractsIT {
 
             assertThat(response.statusCode()).isEqualTo(400);
             assertThat(response.body()).contains("/kwargs/title is missing");
+            assertThat(http.send(list, text).body()).contains("\"kwargs must be an object\"");
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(
                             () ->
@@ -157,10 +162,14 @@ class ContractsIT {
         String example = Files.readString(EXAMPLES.resolve("client.ts"));
 
         compile(example).outputOfSuccess();
-        Outcome wrong = compile(example.replace("title: 'Buy milk'", "title: 7"));
+        String surplus = "const none: Procedures['todo.add']['result_kwargs'] = { done: true };";
+        Outcome wrong = compile(example.replace("title: 'Buy milk'", "title: 7") + surplus);
 
         assertThat(wrong.exitCode()).isNotZero();
-        assertThat(wrong.output()).contains("'number' is not assignable to type 'string'");
+        assertThat(wrong.output())
+                .contains(
+                        "'number' is not assignable to type 'string'",
+                        "is not assignable to type 'never'");
     }
 
     private static void generateTypes(String realm, String file) throws Exception {
