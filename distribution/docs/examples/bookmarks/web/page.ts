@@ -2,7 +2,7 @@ import { connect } from './client.js';
 import { logOut } from './login.js';
 
 const element = (selector: string) => document.querySelector<HTMLElement>(selector)!;
-const describe = (error: any) => error.args?.[0] ?? error.error ?? String(error);
+const describe = (error: any) => error.kwargs?.message ?? error.args?.[0] ?? error.error ?? String(error);
 let client: Awaited<ReturnType<typeof connect>> | undefined;
 let titles = new Map<string, string>();
 

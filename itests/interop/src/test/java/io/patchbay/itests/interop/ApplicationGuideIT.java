@@ -101,6 +101,9 @@ class ApplicationGuideIT {
             save(browser, "https://example.com/b", "Second");
             awaitTitles(browser, "Second");
 
+            shell.run("curl");
+            awaitTitles(browser, "Second,REST");
+
             assertThat(shell.run("node --test")).contains("pass 1");
             shell.run("patchbay stop");
             assertThat(shell.isFinished()).isTrue();
@@ -159,7 +162,7 @@ class ApplicationGuideIT {
         variables.put("PATCHBAY_START_TIMEOUT_S", "180");
         variables.put("JAVA_HOME", System.getProperty("java.home"));
         String page =
-                Files.readString(PAGE)
+                withProxyPorts(Files.readString(PAGE))
                         .replace("~/bookmarks", "'" + base() + "'")
                         .replace("docs/examples/bookmarks", "'" + example + "'")
                         .replace("python3 ", Runtimes.python() + " ");
