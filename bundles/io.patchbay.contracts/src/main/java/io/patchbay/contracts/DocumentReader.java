@@ -10,6 +10,7 @@ import io.patchbay.api.schema.SchemaCompiler;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Parses one interface document, in Bondy's format with some additions. Not thread-safe. */
 final class DocumentReader {
@@ -44,6 +46,11 @@ final class DocumentReader {
     private final ConfigReader root;
     private final String id;
     private final Map<String, Object> definitions;
+
+    /** The schemas that stay compiled. The compiler shares equal ones. */
+    private final Set<Map<String, Object>> validated = new HashSet<>();
+
+    private long validatedBytes;
 
     private DocumentReader(SchemaCompiler compiler, Origin origin, Map<String, Object> json) {
         this.compiler = compiler;
@@ -204,11 +211,26 @@ final class DocumentReader {
         if (!payload.isDescribed() || (mode == Validation.OFF && origin == Origin.STORE)) {
             return null;
         }
+        if (mode != Validation.OFF && origin == Origin.OPERATOR) {
+            charge(item, Schemas.args(payload));
+            charge(item, Schemas.kwargs(payload));
+        }
         var validator =
                 new PayloadValidator(
                         compile(item.get(prefix + "args_schema"), Schemas.args(payload)),
                         compile(item.get(prefix + "kwargs_schema"), Schemas.kwargs(payload)));
         return mode == Validation.OFF ? null : validator;
+    }
+
+    /** Each schema is compiled with its own copy of the shared definitions that it reaches. */
+    private void charge(ConfigReader item, Map<String, Object> schema) {
+        if (validated.add(schema)) {
+            validatedBytes += DecodeBudget.sizeOf(schema);
+        }
+        if (validatedBytes > DecodeBudget.DEFAULT_LIMIT_BYTES) {
+            throw item.error(
+                    "makes the validated schemas too large for the heap; validate fewer entries, or let them refer to fewer definitions");
+        }
     }
 
     private JsonSchema compile(ConfigReader json, Map<String, Object> schema) {

@@ -12,14 +12,18 @@ import io.patchbay.api.contract.Contract;
 import io.patchbay.api.contract.Contract.Kind;
 import io.patchbay.api.store.RealmDocuments.Change;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 class CatalogTest {
     private static final String TOPIC = "{'kind': 'topic', 'uri': 't', 'args_schema': {}}";
@@ -104,6 +108,21 @@ class CatalogTest {
 
         assertThatThrownBy(() -> node.load(document("api", "enforce", entry)))
                 .hasMessageContaining("57 components");
+    }
+
+    @Test
+    void rejectsDocumentWhoseSchemasMultiplyTheirDefinitionsBeyondTheHeap() {
+        int bytes = 1 << 20;
+        String entry =
+                "{'kind': 'topic', 'uri': 't%1$d', 'args_schema': {'$ref': '#/$defs/Large', 'maxItems': %1$d}}";
+        String entries =
+                LongStream.rangeClosed(0, DecodeBudget.DEFAULT_LIMIT_BYTES / bytes)
+                        .mapToObj(entry::formatted)
+                        .collect(Collectors.joining(","));
+        var large = new HashMap<>(document("api", "report", entries));
+        large.put("$defs", Map.of("Large", Map.of("description", "x".repeat(bytes))));
+
+        assertThatThrownBy(() -> node.load(large)).hasMessageContaining("too large for the heap");
     }
 
     @Test
