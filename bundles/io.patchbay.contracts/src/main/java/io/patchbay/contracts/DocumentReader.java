@@ -14,6 +14,8 @@ import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ import java.util.Set;
 
 /** Parses one interface document, in Bondy's format with some additions. Not thread-safe. */
 final class DocumentReader {
+    private static final Logger LOG = LoggerFactory.getLogger(DocumentReader.class);
     private static final int MAX_ID_LENGTH = 255;
     private static final String EXTENSION_PREFIX = "x-";
     private static final String REALM = "realm";
@@ -240,7 +243,17 @@ final class DocumentReader {
         try {
             return compiler.compile(plain);
         } catch (IllegalArgumentException e) {
-            throw json.error("is invalid, expected " + e.getMessage());
+            ConfigException error = json.error("is invalid, expected " + e.getMessage());
+            if (origin == Origin.OPERATOR) {
+                throw error;
+            }
+            // Skipping the document would let everything pass that other nodes reject.
+            LOG.error(
+                    "Failed to compile a schema of stored interface document {}: {}; no message satisfies it on this node",
+                    id,
+                    error.getMessage());
+            return (value, budget) ->
+                    List.of(new JsonSchema.Violation("", "this node cannot compile the schema"));
         }
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.intercept.InterceptedMessage;
 import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Verdict;
+import io.patchbay.api.store.RealmDocuments.Change;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -93,6 +94,19 @@ class ValidationTest {
         assertThat(rejection.message()).contains("/kwargs/title violates 'maxLength'");
         assertThat(rejection.kwargs().string("field")).isEqualTo("/kwargs/title");
         assertThat(rejection.kwargs().string("message").contains("a secret")).isEqualTo(isQuoted);
+    }
+
+    @Test
+    void rejectsMessagesWhoseStoredSchemaDoesNotCompile() {
+        var store = new MemoryDocuments();
+        String entry = "{'kind': 'topic', 'uri': 'x', 'kwargs_schema': {'pattern': '(?=a)'}}";
+        var change = new Change(ContractsFixture.A, "api", document("api", "enforce", entry));
+        store.commit("", List.of(change));
+
+        node.component.setStore(store);
+
+        var rejection = (Verdict.Reject) send(MessageKind.PUBLICATION, VALID);
+        assertThat(rejection.message()).contains("cannot compile the schema");
     }
 
     @ParameterizedTest
