@@ -177,13 +177,15 @@ public final class InterceptorRegistry {
                                 null));
             }
             boolean isOverdue = provider.state == State.FAILED || provider.state == State.SELECTING;
-            if (isOverdue && !isStopping.getAsBoolean()) {
+            // A first selection may wait for the store, which a joining node has yet to receive.
+            boolean isAwaited = provider.rejectsAll && provider.state != State.FAILED;
+            if (isOverdue && !isAwaited && !isStopping.getAsBoolean()) {
                 faults.put(provider.bundle, provider.describe());
             }
             if (isOverdue || provider.rejectsAll) {
                 reasons.add(provider.describe());
             }
-            isStarting |= provider.rejectsAll && provider.state != State.FAILED;
+            isStarting |= isAwaited;
         }
         providers.values().removeIf(provider -> provider.expectedCount() == 0);
         table = new InterceptorTable(entries);

@@ -12,6 +12,7 @@ import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Selector;
 import io.patchbay.api.intercept.Verdict;
 import io.patchbay.spi.deploy.RequiredPlugin;
+import io.patchbay.support.health.NodeHealth;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -102,6 +103,8 @@ class InterceptorRegistryTest {
         assertThat(chain(PUBLICATION, "any")).containsExactly("acme (missing)");
         assertThat(registry.started()).isNotDone();
         assertThat(registry.unmetCondition().orElseThrow()).contains("has not selected");
+        assertThat(NodeHealth.problems())
+                .noneMatch(problem -> problem.message().contains("has not selected"));
 
         scopes.getFirst().select(List.of());
         assertThat(chain(PUBLICATION, "any")).isEmpty();
