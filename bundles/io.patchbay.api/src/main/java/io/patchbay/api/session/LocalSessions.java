@@ -17,7 +17,8 @@ import java.util.concurrent.CompletionStage;
 public interface LocalSessions {
     /**
      * A key in the {@code hello} of {@link #join}. If it is {@code true}, the session belongs to
-     * one client, not to a pool, and counts toward the session quota of its user.
+     * one client, not to a pool. It counts toward the session quota of its user, and may be closed
+     * when memory is exhausted.
      */
     String DEDICATED = "x_dedicated";
 

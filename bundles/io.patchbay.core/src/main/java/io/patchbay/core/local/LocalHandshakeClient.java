@@ -2,6 +2,7 @@ package io.patchbay.core.local;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -48,6 +49,7 @@ final class LocalHandshakeClient implements HandshakeClient {
     private @Nullable Handshake handshake;
     private @Nullable LocalClient client;
     private boolean signatureSent;
+    private boolean isDedicated;
 
     /**
      * @param signature the response to a CHALLENGE
@@ -80,6 +82,7 @@ final class LocalHandshakeClient implements HandshakeClient {
         }
         EventLoopExecutor.Timer deadline =
                 loop.schedule(this::onTimeout, host.limits().helloTimeout());
+        isDedicated = hello.details().bool(LocalSessions.DEDICATED, false);
         handshake = handshakeService.newHandshake(this, hello);
         outcome.whenComplete((result, failure) -> loop.execute(() -> cleanUp(deadline)));
         try {
@@ -140,7 +143,7 @@ final class LocalHandshakeClient implements HandshakeClient {
                         admitted.id(),
                         admitted.identity(),
                         connection,
-                        ClientFeatures.LOCAL,
+                        isDedicated ? ClientFeatures.DEDICATED : ClientFeatures.LOCAL,
                         admitted.attributes());
         client = new LocalClient(host, loop, realm, info);
         client.session.setQuota(quota);

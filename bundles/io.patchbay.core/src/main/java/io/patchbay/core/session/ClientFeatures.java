@@ -20,6 +20,9 @@ public final class ClientFeatures {
                     .with(ClientRole.CALLEE, CALL_CANCELING)
                     .with(ClientRole.SUBSCRIBER, Feature.SUBSCRIPTION_REVOCATION);
 
+    /** The same features, of an in-process session that serves a single external client. */
+    public static final ClientFeatures DEDICATED = new ClientFeatures(LOCAL.masks);
+
     static {
         if (Feature.values().length > Integer.SIZE) {
             throw new IllegalStateException("the features do not fit a bit mask");

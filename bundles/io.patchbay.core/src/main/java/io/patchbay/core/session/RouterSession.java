@@ -85,7 +85,7 @@ public final class RouterSession implements Session, FlowControlled {
     /** Router components and proxies for other nodes are refused memory, but never disconnected. */
     private MemoryAccount openAccount() {
         MemoryBudget realm = policy.memory();
-        return !sharesQueue && !isInProcess()
+        return !sharesQueue && features != ClientFeatures.LOCAL
                 ? realm.open(this, () -> loopState.loop().execute(this::shed))
                 : realm.openUnsheddable(this);
     }
@@ -255,7 +255,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Returns whether the client is a router component, which acts on operator configuration. */
     public boolean isInProcess() {
-        return features == ClientFeatures.LOCAL;
+        return features == ClientFeatures.LOCAL || features == ClientFeatures.DEDICATED;
     }
 
     /** Returns whether this is a proxy for a caller on another node. */

@@ -28,6 +28,7 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -42,6 +43,47 @@ class LocalSessionTest {
     @AfterEach
     void closeAndCheckForLeaks() {
         kit.close();
+    }
+
+    private LocalSession join(boolean isDedicated) {
+        Dict hello = Dict.of(LocalSessions.DEDICATED, isDedicated);
+        var joining =
+                kit.localSessions()
+                        .join(session.realm(), hello, "", TestClient.local(), Optional.empty());
+        kit.settle();
+        return joining.toCompletableFuture().join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memoryBudgetShedsOnlyDedicatedSession(boolean isDedicated) {
+        try (LocalSession joined = join(isDedicated)) {
+            kit.realm().session(joined.id()).memory().account().shed();
+            kit.settle();
+
+            assertThat(joined.isOpen()).isNotEqualTo(isDedicated);
+        }
+    }
+
+    @Test
+    void requestsNoProgressInRealmThatDisablesIt() {
+        kit.realms(
+                RouterKit.OPEN_REALM.replace(
+                        "\"grants\"", "\"disabled_features\": [\"call_canceling\"], \"grants\""));
+        TestClient callee = kit.join();
+        callee.register(PROCEDURE.toString());
+        try (LocalSession joined = join(true)) {
+            Dict options = Dict.of("receive_progress", true);
+            var call = joined.startCall(PROCEDURE, options, Payload.EMPTY, (details, part) -> {});
+            kit.settle();
+            assertThat(callee.next(Message.Invocation.class).details().has("receive_progress"))
+                    .isFalse();
+
+            call.cancel();
+            kit.settle();
+
+            assertThat(callee.received()).isEmpty();
+        }
     }
 
     @Test
