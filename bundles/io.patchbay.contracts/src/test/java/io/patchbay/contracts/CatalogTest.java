@@ -76,6 +76,7 @@ class CatalogTest {
             textBlock =
                     """
                     'kwarg_schema': {}|closest valid key is "kwargs_schema"
+                    'match': 'prefix'|/entries/1/match
                     'validation': 'on'|/entries/1/validation
                     'format': 'avro'|/entries/1/format
                     'realm': ''|the URI of a realm
