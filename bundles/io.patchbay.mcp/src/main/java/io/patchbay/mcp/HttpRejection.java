@@ -36,7 +36,7 @@ final class HttpRejection extends RuntimeException {
     static HttpRejection ofLogin(WampException abort) {
         Uri reason = abort.error();
         if (reason.equals(WampException.QUOTA_EXCEEDED)) {
-            return new HttpRejection(429, "a session quota of the realm is exceeded");
+            return new HttpRejection(429, "a quota of the realm is exceeded");
         }
         boolean isTemporary =
                 List.of(WampError.UNAVAILABLE, WampError.TIMEOUT, WampError.SYSTEM_SHUTDOWN)

@@ -48,6 +48,9 @@ final class McpJson {
     private static final long MAX_WRITTEN_BYTES =
             Math.min(16 << 20, DecodeBudget.DEFAULT_LIMIT_BYTES / 4);
 
+    /** Keeps a payload, which is written up to three times, from stalling the event loop. */
+    private static final long MAX_PAYLOAD_TEXT_BYTES = Math.min(4 << 20, MAX_WRITTEN_BYTES);
+
     /** Does not canonicalize member names, because the table would retain those of clients. */
     private static final JsonFactory FACTORY =
             JsonFactory.builder()
@@ -134,7 +137,11 @@ final class McpJson {
      * @throws DecodeLimitException if the JSON is too large
      */
     static byte[] write(Object value) {
-        var buffer = new LimitedBuffer();
+        return write(value, MAX_WRITTEN_BYTES);
+    }
+
+    private static byte[] write(Object value, long maxBytes) {
+        var buffer = new LimitedBuffer(maxBytes);
         try {
             JACKSON.writeValue(buffer, value);
             return buffer.toByteArray();
@@ -146,13 +153,24 @@ final class McpJson {
     }
 
     private static final class LimitedBuffer extends ByteArrayOutputStream {
-        private final DecodeBudget budget = new DecodeBudget(MAX_WRITTEN_BYTES, bytes -> true);
+        private final DecodeBudget budget;
+
+        LimitedBuffer(long maxBytes) {
+            this.budget = new DecodeBudget(maxBytes, bytes -> true);
+        }
 
         @Override
         public synchronized void write(byte[] bytes, int offset, int length) {
             budget.charge(length);
             super.write(bytes, offset, length);
         }
+    }
+
+    /**
+     * @throws DecodeLimitException if the JSON is too large
+     */
+    static String payloadText(Map<String, Object> payload) {
+        return new String(write(payload, MAX_PAYLOAD_TEXT_BYTES), UTF_8);
     }
 
     static String text(Object value) {

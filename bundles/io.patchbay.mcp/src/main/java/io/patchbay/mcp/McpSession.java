@@ -40,6 +40,13 @@ final class McpSession {
 
     private static final Duration UNUSED_CLIENT_REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
+    /** The methods whose handlers charge the rate quotas, normally by sending a WAMP request. */
+    private static final List<String> SELF_CHARGING_METHODS =
+            List.of(
+                    McpSchema.METHOD_TOOLS_CALL,
+                    McpSchema.METHOD_RESOURCES_READ,
+                    McpSchema.METHOD_RESOURCES_SUBSCRIBE);
+
     private final String id;
     private final EndpointContext context;
     private final String owner;
@@ -66,7 +73,7 @@ final class McpSession {
         this.owner = owner;
         this.loop = loop;
         this.notifications = new Notifications(loop, this::updateActivity);
-        this.resources = new Resources(context, notifications, this::logOut);
+        this.resources = new Resources(context, notifications, loop, this::logOut);
         var tools = new Tools(context);
         Map<String, McpRequestHandler<?>> handlers =
                 Map.of(
@@ -193,7 +200,13 @@ final class McpSession {
                             updateActivity();
                         });
         used.session()
-                .thenAccept(joined -> request.start(protocol, bytes, joined, loop))
+                .thenAccept(
+                        joined -> {
+                            if (!SELF_CHARGING_METHODS.contains(message.method())) {
+                                joined.chargeRequest();
+                            }
+                            request.start(protocol, bytes, joined, loop);
+                        })
                 .whenComplete(
                         (started, failure) -> {
                             if (failure != null) {

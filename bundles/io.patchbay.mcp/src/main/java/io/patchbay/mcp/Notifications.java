@@ -21,6 +21,8 @@ import java.util.Set;
  * Confined to the session's loop.
  */
 final class Notifications {
+    private static final int MAX_UNCHARGED = 16;
+
     private final EventLoopExecutor loop;
     private final Runnable onStreamChanged;
     private final Set<String> pending = new LinkedHashSet<>();
@@ -78,10 +80,12 @@ final class Notifications {
         flush();
     }
 
-    /** Reports an update without keeping it, because no subscription bounds or pays for it. */
+    /** Reports an update that no subscription bounds or pays for, and keeps only a few of them. */
     void updatedOnce(String resource) {
         updated(resource);
-        forget(resource);
+        if (pending.size() > MAX_UNCHARGED) {
+            forget(resource);
+        }
     }
 
     /** Withdraws the pending update of a resource. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import reactor.core.publisher.Mono;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +41,11 @@ final class Resources {
     /** The estimated heap size of a subscription and its pending notification, without the URI. */
     private static final int SUBSCRIPTION_BYTES = 512;
 
+    private static final Duration RENEWAL_RETRY_DELAY = Duration.ofSeconds(1);
+
     private final EndpointContext context;
     private final Notifications notifications;
+    private final EventLoopExecutor loop;
     private final Runnable logOut;
     private final Map<Uri, Subscription> subscriptions = new HashMap<>();
     private @Nullable LocalSession wamp;
@@ -49,9 +53,14 @@ final class Resources {
     /**
      * @param logOut leaves the realm, which is the last resort for ending a WAMP subscription
      */
-    Resources(EndpointContext context, Notifications notifications, Runnable logOut) {
+    Resources(
+            EndpointContext context,
+            Notifications notifications,
+            EventLoopExecutor loop,
+            Runnable logOut) {
         this.context = context;
         this.notifications = notifications;
+        this.loop = loop;
         this.logOut = logOut;
     }
 
@@ -96,14 +105,17 @@ final class Resources {
 
     Mono<Map<String, Object>> read(McpRequest request) {
         String uri = McpJson.requireString(request.params(), "uri");
-        Topic topic = findTopic(uri);
+        Topic topic = findTopic(request, uri);
         Subscription subscription = subscriptions.get(topic.uri());
+        if (subscription != null) {
+            chargeRequest(request);
+        }
         Mono<Payload> event =
                 subscription == null
                         ? McpRequest.await(fetchRetained(request.wamp(), topic.uri()))
                                 .flatMap(Mono::justOrEmpty)
                         : requireAllowed(request, topic, uri)
-                                .flatMap(allowed -> subscription.read(request.loop()));
+                                .flatMap(allowed -> subscription.read());
         return event.map(payload -> List.of(contents(uri, topic.resource(), payload.decoded())))
                 .defaultIfEmpty(List.of())
                 .map(contents -> Map.<String, Object>of("contents", contents))
@@ -146,13 +158,13 @@ final class Resources {
         if (type != null && first instanceof String text) {
             return Map.of("uri", uri, "mimeType", type, "text", text);
         }
-        String json = McpJson.text(context.offers().arguments().toObject(event));
+        String json = McpJson.payloadText(context.offers().arguments().toObject(event));
         return Map.of("uri", uri, "mimeType", McpJson.MEDIA_TYPE, "text", json);
     }
 
     Mono<Map<String, Object>> subscribe(McpRequest request) {
         String uri = McpJson.requireString(request.params(), "uri");
-        Topic topic = findTopic(uri);
+        Topic topic = findTopic(request, uri);
         if (!request.wamp().equals(wamp)) {
             throw internalError("the token was replaced during the request");
         }
@@ -163,8 +175,10 @@ final class Resources {
             }
             subscription = new Subscription(topic.uri(), uri);
             subscriptions.put(topic.uri(), subscription);
-            subscription.attach(request.wamp());
-        } else if (!subscription.uri.equals(uri)) {
+            subscription.start(request.wamp());
+        } else if (subscription.uri.equals(uri)) {
+            chargeRequest(request);
+        } else {
             throw McpJson.invalidParams(
                     "the resource is already subscribed as " + subscription.uri);
         }
@@ -189,10 +203,7 @@ final class Resources {
      */
     void attach(LocalSession session) {
         wamp = session;
-        for (Subscription subscription : List.copyOf(subscriptions.values())) {
-            subscription.attach(session);
-            subscription.handle.thenRun(() -> subscription.announce(session));
-        }
+        List.copyOf(subscriptions.values()).forEach(subscription -> subscription.renew(session));
     }
 
     /** Stops using the WAMP session, which ends its subscriptions when it closes. */
@@ -204,8 +215,22 @@ final class Resources {
         wamp = null;
     }
 
-    private Topic findTopic(String uri) {
-        return context.offers().findTopic(uri).orElseThrow(() -> notFound(uri));
+    /** An unknown topic is charged too, so that it looks like a forbidden one. */
+    private Topic findTopic(McpRequest request, String uri) {
+        Optional<Topic> topic = context.offers().findTopic(uri);
+        if (topic.isEmpty()) {
+            chargeRequest(request);
+        }
+        return topic.orElseThrow(() -> notFound(uri));
+    }
+
+    /** Charges the rate quotas for a request that does not reach the broker. */
+    private static void chargeRequest(McpRequest request) {
+        try {
+            request.wamp().chargeRequest();
+        } catch (WampException e) {
+            throw internalError(e.error().toString());
+        }
     }
 
     private static McpError notFound(String uri) {
@@ -240,19 +265,48 @@ final class Resources {
             this.uri = uri;
         }
 
-        void attach(LocalSession session) {
+        private void attach(LocalSession session) {
             isLatestDropped = false;
             handle =
                     charge(ownBytes())
                             ? session.subscribe(topic, WITH_RETAINED, new Handler(session))
                             : CompletableFuture.failedStage(
                                     new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
+        }
+
+        void start(LocalSession session) {
+            attach(session);
             handle.whenComplete(
                     (subscribed, failure) -> {
                         if (failure != null && isCurrent(session)) {
                             remove();
                         }
                     });
+        }
+
+        void renew(LocalSession session) {
+            if (isCurrent(session)) {
+                attach(session);
+                handle.whenComplete((subscribed, failure) -> onRenewed(session, failure));
+            }
+        }
+
+        /** No request reports a failure to the client, so a temporary one is retried. */
+        private void onRenewed(LocalSession session, @Nullable Throwable failure) {
+            if (!isCurrent(session)) {
+                return;
+            }
+            switch (WampException.unwrap(failure)) {
+                case null -> notifications.updated(uri);
+                case WampException e when e.error().equals(WampError.NOT_AUTHORIZED) -> revoke();
+                default -> loop.schedule(() -> renew(session), RENEWAL_RETRY_DELAY);
+            }
+        }
+
+        /** MCP has no message for this, so a last update makes the client read the error. */
+        private void revoke() {
+            forget();
+            notifications.updatedOnce(uri);
         }
 
         /** Ignores a WAMP session that has been replaced. */
@@ -270,19 +324,11 @@ final class Resources {
                 }
             }
 
-            /** MCP has no message for this, so a last update makes the client read the error. */
             @Override
             public void onRevoked() {
                 if (isCurrent(session)) {
-                    forget();
-                    notifications.updatedOnce(uri);
+                    revoke();
                 }
-            }
-        }
-
-        void announce(LocalSession session) {
-            if (isCurrent(session)) {
-                notifications.updated(uri);
             }
         }
 
@@ -306,7 +352,7 @@ final class Resources {
         }
 
         /** Continues in a later task of the loop, by when any retained event has arrived. */
-        Mono<Payload> read(EventLoopExecutor loop) {
+        Mono<Payload> read() {
             return McpRequest.await(handle.thenApplyAsync(subscribed -> true, loop))
                     .flatMap(
                             subscribed ->

@@ -60,7 +60,10 @@ record Tools(EndpointContext context) {
         String name = McpJson.requireString(request.params(), "name");
 
         Payload payload = context.offers().arguments().toPayload(request.params().get("arguments"));
-        OfferedTool tool = context.offers().findTool(name).orElseThrow(Tools::unknownTool);
+        OfferedTool tool = context.offers().findTool(name).orElse(null);
+        if (tool == null) {
+            return rejectUnknown(request);
+        }
         Map<?, ?> meta = McpJson.object(request.params().get("_meta"));
         Object token = meta.get("progressToken");
         Dict options = options(meta, request.http());
@@ -80,6 +83,16 @@ record Tools(EndpointContext context) {
                 .onErrorResume(
                         DecodeLimitException.class,
                         tooLarge -> Mono.just(error(WampError.PAYLOAD_SIZE_EXCEEDED, "")));
+    }
+
+    /** Charges the rate quotas, or their refusals would reveal which forbidden tools exist. */
+    private Mono<Object> rejectUnknown(McpRequest request) {
+        try {
+            request.wamp().chargeRequest();
+        } catch (WampException e) {
+            return Mono.just(error(e.error(), describe(context, e.payload())));
+        }
+        return Mono.error(unknownTool());
     }
 
     private static boolean isProgressToken(@Nullable Object token) {
@@ -111,7 +124,7 @@ record Tools(EndpointContext context) {
         }
         Map<String, Object> object = context.offers().arguments().toObject(result);
         return CallToolResult.builder()
-                .addTextContent(McpJson.text(object))
+                .addTextContent(McpJson.payloadText(object))
                 .structuredContent(object)
                 .build();
     }
@@ -161,7 +174,7 @@ record Tools(EndpointContext context) {
         boolean isSingle = payload.args().size() == 1 && !payload.hasKwargs();
         return isSingle && payload.args().getFirst() instanceof String text
                 ? text
-                : McpJson.text(context.offers().arguments().toObject(payload));
+                : McpJson.payloadText(context.offers().arguments().toObject(payload));
     }
 
     /**

@@ -40,6 +40,8 @@ final class FakeRealm implements LocalSessions {
     final List<FakeCall> calls = new ArrayList<>();
     final Map<Uri, Payload> retained = new HashMap<>();
     @Nullable Uri joinError;
+    @Nullable Uri subscribeError;
+    int remainingRequests = Integer.MAX_VALUE;
     boolean hasMemory = true;
     boolean hasDynamicAuthorizer;
 
@@ -219,8 +221,9 @@ final class FakeRealm implements LocalSessions {
         @Override
         public Call startCall(
                 Uri procedure, Dict options, Payload payload, ProgressHandler progress) {
+            Uri error = refusal(procedure);
             CompletionStage<Result> result =
-                    permits(procedure) ? new CompletableFuture<>() : fail(WampError.NOT_AUTHORIZED);
+                    error == null ? new CompletableFuture<>() : fail(error);
             calls.add(
                     new FakeCall(
                             procedure, options, payload, progress, result.toCompletableFuture()));
@@ -230,8 +233,9 @@ final class FakeRealm implements LocalSessions {
         /** Like the broker, confirms the subscription before it sends the retained event. */
         @Override
         public CompletionStage<Handle> subscribe(Uri topic, Dict options, EventHandler handler) {
-            if (!permits(topic)) {
-                return fail(WampError.NOT_AUTHORIZED);
+            Uri error = subscribeError == null ? refusal(topic) : subscribeError;
+            if (error != null) {
+                return fail(error);
             }
             var subscribed = new CompletableFuture<Handle>();
             loop.execute(
@@ -243,6 +247,20 @@ final class FakeRealm implements LocalSessions {
                         }
                     });
             return subscribed;
+        }
+
+        private @Nullable Uri refusal(Uri uri) {
+            if (remainingRequests-- <= 0) {
+                return WampException.QUOTA_EXCEEDED;
+            }
+            return permits(uri) ? null : WampError.NOT_AUTHORIZED;
+        }
+
+        @Override
+        public void chargeRequest() {
+            if (remainingRequests-- <= 0) {
+                throw new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY);
+            }
         }
 
         @Override

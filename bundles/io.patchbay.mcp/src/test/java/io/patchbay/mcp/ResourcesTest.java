@@ -8,12 +8,14 @@ import io.patchbay.api.contract.Contract.Kind;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.util.List;
 
 class ResourcesTest extends McpFixture {
@@ -141,6 +143,58 @@ class ResourcesTest extends McpFixture {
         assertThat(stream.events()).hasSize(1);
         realm.publish("news", Payload.EMPTY);
         assertThat(stream.events()).hasSize(2);
+    }
+
+    @Test
+    void retriesRenewalThatRateQuotaRefuses() {
+        ann.result("resources/subscribe", NEWS);
+        realm.remainingRequests = 0;
+        ann.useToken(token("ann", 2));
+        Exchange stream = ann.listen();
+        loop.advance(Duration.ofSeconds(2));
+
+        realm.remainingRequests = 1;
+        loop.advance(Duration.ofSeconds(1));
+
+        assertThat(stream.events()).hasSize(1);
+        realm.publish("news", Payload.EMPTY);
+        assertThat(stream.events()).hasSize(2);
+    }
+
+    @Test
+    void announcesSubscriptionThatNewTokenForbids() {
+        ann.result("resources/subscribe", NEWS);
+        realm.subscribeError = WampError.NOT_AUTHORIZED;
+        ann.useToken(token("ann", 2));
+
+        ann.ping();
+
+        assertThat(ann.listen().events()).hasSize(1);
+        assertThat(realm.sessions.getLast().reservedBytes).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ping",
+                "unknown",
+                "tools/list",
+                "tools/call",
+                "resources/list",
+                "resources/templates/list",
+                "resources/read",
+                "resources/subscribe",
+                "resources/unsubscribe"
+            })
+    void chargesEachRequestOnceToRateQuotas(String method) {
+        ann.result("resources/subscribe", NEWS);
+        for (String topic : List.of("news", "secret.news", "unknown")) {
+            String params = "{'name':'unknown','uri':'wamp:shop:" + topic + "'}";
+            realm.remainingRequests = 1;
+
+            assertThat(ann.request(method, params).message().toString()).doesNotContain("quota");
+            assertThat(ann.request(method, params).message().toString()).contains("quota");
+        }
     }
 
     @Test

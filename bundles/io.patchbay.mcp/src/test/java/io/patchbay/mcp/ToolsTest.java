@@ -88,6 +88,29 @@ class ToolsTest extends McpFixture {
     }
 
     @Test
+    void rateQuotaDoesNotRevealForbiddenTool() {
+        realm.remainingRequests = 0;
+
+        assertThat(ann.result("tools/call", "{'name':'secret.reset'}"))
+                .isEqualTo(ann.result("tools/call", "{'name':'unknown'}"));
+    }
+
+    @Test
+    void ignoresLateMessagesOfCanceledCallWhoseIdIsReused() {
+        Exchange canceled = ann.request("tools/call", ADD_WITH_PROGRESS);
+        FakeCall first = call();
+        ann.cancel(ann.lastId--);
+        Exchange second = ann.request("tools/call", ADD);
+
+        first.progress().onProgress(Dict.EMPTY, Payload.of("late"));
+        call().complete(Payload.of("second"));
+        ann.cancel(ann.lastId);
+
+        assertThat(canceled.events()).isEmpty();
+        assertThat(second.message().required("result").toString()).contains("second");
+    }
+
+    @Test
     void convertsArgumentsAndResult() {
         Exchange exchange =
                 ann.request(
@@ -208,15 +231,25 @@ class ToolsTest extends McpFixture {
         assertThat(ann.ping()).isEqualTo(200);
     }
 
-    /** The first result is too large as text, and the second together with its copy. */
-    @ParameterizedTest
-    @CsvSource({"3000000, payload_size_exceeded", "1300000, too large"})
-    void refusesResultThatEscapingInflates(int length, String error) {
+    @Test
+    void refusesContentThatEscapingInflates() {
+        catalog.add(Kind.PROCEDURE, "draw", MatchPolicy.EXACT, "{'x-mcp':{'content':true}}");
+        Exchange response = ann.request("tools/call", "{'name':'draw'}");
+
+        call().complete(Payload.of(Map.of("type", "text", "text", "\1".repeat(3_000_000))));
+
+        assertThat(response.message().toString()).hasSizeLessThan(1000).contains("too large");
+    }
+
+    @Test
+    void refusesResultThatEscapingInflates() {
         Exchange response = ann.request("tools/call", ADD);
 
-        call().complete(Payload.of("\1".repeat(length)));
+        call().complete(Payload.of("\1".repeat(700_000)));
 
-        assertThat(response.message().toString()).hasSizeLessThan(1000).contains(error);
+        assertThat(response.message().toString())
+                .hasSizeLessThan(1000)
+                .contains("payload_size_exceeded");
     }
 
     @Test

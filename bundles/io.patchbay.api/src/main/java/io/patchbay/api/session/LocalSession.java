@@ -81,6 +81,14 @@ public interface LocalSession extends Session, AutoCloseable {
     /** Releases bytes of {@link #reserveMemory}. Must be called on the session's thread. */
     void releaseMemory(long bytes);
 
+    /**
+     * Counts a request that the client answers itself toward the realm's rate quotas. Must be
+     * called on the session's thread.
+     *
+     * @throws WampException if a rate is exceeded
+     */
+    void chargeRequest();
+
     /** Leaves the realm. Pending calls fail, and subscriptions and registrations are removed. */
     @Override
     void close();

@@ -381,6 +381,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
         };
     }
 
+    @Override
+    public void chargeRequest() {
+        chargeRates(Payload.EMPTY);
+    }
+
     /** Refuses a request that exceeds a rate limit, because this client cannot be paused. */
     private void chargeRates(Payload payload) {
         if (!session.quota().isRateLimited()) {

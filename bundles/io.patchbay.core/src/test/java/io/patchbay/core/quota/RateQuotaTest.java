@@ -1,6 +1,7 @@
 package io.patchbay.core.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
@@ -204,6 +205,7 @@ class RateQuotaTest extends QuotaFixture {
             assertThat(publish(gateway, "a")).isCompleted();
             assertThat(publish(gateway, "b")).isCompleted();
             assertRefused(publish(gateway, "c"), "messages_per_s");
+            assertThatThrownBy(gateway::chargeRequest).isInstanceOf(WampException.class);
 
             kit.advance(SECOND);
             assertThat(publish(gateway, "x".repeat(2000))).isCompleted();
