@@ -14,7 +14,7 @@ import java.nio.file.Path;
 
 /** Tests how the SDK's extension reports faulty files. {@link SdkIT} uses working ones. */
 @Tag("extended")
-class TestRouterIT {
+class RouterExtensionIT {
     @TempDir private Path folder;
 
     @Test
