@@ -523,7 +523,7 @@ class SessionMetaTest {
 
     @Test
     void requiresCallPermission() {
-        kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.call\", ", ""));
+        kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.call\",", ""));
         TestClient alice = join("alice", "anonymous");
 
         assertThat(callExpectingError(alice, "wamp.session.kill_all").error())
