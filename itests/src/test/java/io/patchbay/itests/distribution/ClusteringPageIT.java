@@ -2,6 +2,7 @@ package io.patchbay.itests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Runs the commands in {@code docs/guides/clustering.md}. */
+@Tag("extended")
 class ClusteringPageIT {
     private static final Path PAGE = Path.of("../distribution/docs/guides/clustering.md");
 

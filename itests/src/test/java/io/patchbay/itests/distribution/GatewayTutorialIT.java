@@ -4,6 +4,7 @@ import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs the commands of the tutorial in {@code docs/guides/gateway.md}. */
+@Tag("extended")
 class GatewayTutorialIT {
     private static final Path HOME = Path.of(System.getProperty("patchbay.distribution"));
     private static final Path PAGE = HOME.resolve("docs/guides/gateway.md");

@@ -140,6 +140,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("extended")
     void restartsAfterKill() throws Exception {
         Client.overRawSocket(shared.port("rawsocket-default"), Format.JSON).close();
         shared.kill();
@@ -173,6 +174,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("extended")
     void startScriptTimesOutWhenRouterIsNotReady() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(

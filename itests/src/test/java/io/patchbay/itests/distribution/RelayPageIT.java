@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Caller;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Runs the commands in {@code docs/guides/relay.md}. */
+@Tag("extended")
 class RelayPageIT {
     private static final Path PAGE = Path.of("../distribution/docs/guides/relay.md");
     private static final String REALM = "com.example.shop";

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -307,6 +308,7 @@ class ConsoleIT {
     }
 
     @Test
+    @Tag("extended")
     void showsNodeThatJoinsAndDies() throws IOException {
         user.visit("Cluster").sees("This node runs alone");
 
