@@ -120,6 +120,12 @@ public final class AntiEntropyProtocol {
             return status == null ? CausalContext.EMPTY : status.context();
         }
 
+        CausalContext unconfirmed() {
+            return status == null || status.unconfirmed().isEmpty()
+                    ? CausalContext.EMPTY
+                    : CausalContext.EMPTY.with(status.actor(), status.unconfirmed());
+        }
+
         boolean isBootstrapped() {
             return status != null && status.isBootstrapped();
         }
@@ -226,7 +232,8 @@ public final class AntiEntropyProtocol {
                 store.purgeHorizon(),
                 store.latestVersionsOf(node),
                 store.digest().total(),
-                replyRequested);
+                replyRequested,
+                replica.allocator.unconfirmed());
     }
 
     public void onMessage(String node, ReplicationMessage message) {
@@ -269,7 +276,10 @@ public final class AntiEntropyProtocol {
     private void poll(String node) {
         PeerState peer = peers.get(node);
         if (peer != null) {
-            boolean isRoutine = replica.isBootstrapped() && peer.isBootstrapped();
+            boolean isRoutine =
+                    replica.isBootstrapped()
+                            && peer.isBootstrapped()
+                            && replica.allocator.unconfirmed().isEmpty();
             send(node, isRoutine ? localProbe(true) : localStatus(node, true));
         }
     }
@@ -293,7 +303,8 @@ public final class AntiEntropyProtocol {
                         CausalContext.EMPTY,
                         List.of(),
                         probe.digest(),
-                        false);
+                        false,
+                        LongRangeSet.EMPTY);
         onStatus(node, peer, status);
     }
 
@@ -706,9 +717,12 @@ public final class AntiEntropyProtocol {
                 return;
             }
         }
+        // A sole member has no peer to confirm its changes, and a later one copies its horizon.
+        replica.allocator.confirm(seenByAll.of(replica.actor()));
         store.purgeTombstones(seenByAll);
     }
 
+    /** Omits unconfirmed changes, whose purge would tell their writer that it was rolled back. */
     private CausalContext seenByAllMembers() {
         CausalContext seen = store.context();
         for (ActorId member : members.active()) {
@@ -717,7 +731,7 @@ public final class AntiEntropyProtocol {
                 if (peer == null) {
                     return CausalContext.EMPTY;
                 }
-                seen = seen.intersect(syncedContext(peer));
+                seen = seen.intersect(syncedContext(peer)).without(peer.unconfirmed());
             }
         }
         return seen;

@@ -42,7 +42,7 @@ public final class ReplicationCodec {
                 out.writeVersions(
                         new RecordVersions(status.receiverVersions(), CausalContext.EMPTY));
                 out.writeVarLong(status.digest());
-                out.writeBoolean(status.replyRequested());
+                out.writeBoolean(status.replyRequested()).writeRanges(status.unconfirmed());
             }
             case Push push ->
                     out.writeVarLong(PUSH).writeContext(push.context()).writeRecords(push.items());
@@ -112,7 +112,8 @@ public final class ReplicationCodec {
                             in.readContext(),
                             in.readVersions().versions(),
                             in.readVarLong(),
-                            in.readBoolean());
+                            in.readBoolean(),
+                            in.isAtEnd() ? LongRangeSet.EMPTY : in.readRanges());
             case PUSH -> new Push(in.readContext(), in.readRecords());
             case PULL ->
                     new Pull(

@@ -18,6 +18,8 @@ public sealed interface ReplicationMessage {
      *     they reveal numbers that the receiver has reused after a rollback
      * @param digest the digest of those records
      * @param replyRequested whether the receiver should reply with its own status
+     * @param unconfirmed the numbers of its own changes that it does not know to have reached a
+     *     peer; it takes their purge for a sign of a rollback
      */
     record Status(
             ActorId actor,
@@ -27,7 +29,8 @@ public sealed interface ReplicationMessage {
             CausalContext purgeHorizon,
             List<RecordVersion> receiverVersions,
             long digest,
-            boolean replyRequested)
+            boolean replyRequested,
+            LongRangeSet unconfirmed)
             implements ReplicationMessage {
         /** Returns a copy whose context excludes the given dots. */
         Status without(CausalContext other) {
@@ -39,7 +42,8 @@ public sealed interface ReplicationMessage {
                     purgeHorizon,
                     receiverVersions,
                     digest,
-                    replyRequested);
+                    replyRequested,
+                    unconfirmed);
         }
 
         /**
@@ -57,13 +61,14 @@ public sealed interface ReplicationMessage {
                     CausalContext.EMPTY,
                     List.of(),
                     digest,
-                    replyRequested);
+                    replyRequested,
+                    unconfirmed);
         }
     }
 
     /**
-     * A status of constant size for idle polling. The receiver answers with a full {@link Status}
-     * if its own fingerprint or digest differs.
+     * A status of constant size for idle polling, from a replica without unconfirmed changes. The
+     * receiver answers with a full {@link Status} if its own fingerprint or digest differs.
      */
     record Probe(ActorId actor, long contextFingerprint, long digest, boolean replyRequested)
             implements ReplicationMessage {}

@@ -40,19 +40,19 @@ final class RollbackGuard {
                                 version ->
                                         version.dot().actor().equals(self)
                                                 && allocator.isReused(version));
-        if (!unknown.isEmpty() || hasReusedNumber) {
+        LongRangeSet unconfirmed = allocator.unconfirmed();
+        // Peers purge only what this process has reported as seen and, if it wrote it, confirmed.
+        boolean hasPurgedUnnoticed =
+                !unconfirmed.intersect(remotePurgeHorizon.of(self)).isEmpty()
+                        || (wasSynced && !store.context().covers(remotePurgeHorizon));
+        if (!unknown.isEmpty() || hasReusedNumber || hasPurgedUnnoticed) {
             replica.context.counters().increment(ReplicationAnomaly.ROLLBACK);
         }
-        LongRangeSet unconfirmed = allocator.unconfirmed();
         if (unconfirmed.isEmpty()) {
             return;
         }
         // Lower numbers were issued before this process started, so they cannot collide.
         boolean knowsLaterNumbers = unknown.last() > unconfirmed.first(0);
-        // A purge needs a status exchange with this process, which also confirms its changes.
-        boolean hasPurgedUnnoticed =
-                !unconfirmed.intersect(remotePurgeHorizon.of(self)).isEmpty()
-                        || (wasSynced && !store.context().covers(remotePurgeHorizon));
         if (hasReusedNumber || knowsLaterNumbers || hasPurgedUnnoticed) {
             renumberUnconfirmed(remote);
         }

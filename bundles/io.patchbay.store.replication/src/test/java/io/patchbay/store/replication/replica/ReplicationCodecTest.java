@@ -30,7 +30,15 @@ class ReplicationCodecTest {
     static final List<ReplicationMessage> MESSAGES =
             List.of(
                     new ReplicationMessage.Status(
-                            ACTOR, true, 12, CONTEXT, CONTEXT, RECORD.entry().versions(), -5, true),
+                            ACTOR,
+                            true,
+                            12,
+                            CONTEXT,
+                            CONTEXT,
+                            RECORD.entry().versions(),
+                            -5,
+                            true,
+                            LongRangeSet.of(3, 4)),
                     new ReplicationMessage.Push(CONTEXT, List.of(RECORD, RECORD)),
                     new ReplicationMessage.Pull(3, CONTEXT, true, null),
                     new ReplicationMessage.Pull(3, CausalContext.EMPTY, false, allBuckets()),

@@ -70,7 +70,9 @@ final class Simulation {
     private final int keys;
     private final int pageBytes;
     private final int directPeers;
+    private final ReplicaCounters counters = new ReplicaCounters();
     private boolean faultsEnabled = true;
+    private boolean losesData = true;
     private long now = 1_000_000_000_000L;
     private long sequence;
     private long messages;
@@ -128,7 +130,7 @@ final class Simulation {
                                     ? (map, key, value) -> 0
                                     : PRIORITIES,
                             pageBytes,
-                            new ReplicaCounters(),
+                            counters,
                             new DisseminationSettings(directPeers, true));
             generation++;
             replica = new Replica(environment, false);
@@ -378,9 +380,25 @@ final class Simulation {
      * result.
      */
     void run(int steps) {
+        run(steps, steps * (100 + nodes.size())); // larger clusters bootstrap more slowly
+    }
+
+    /**
+     * Like {@link #run(int)}, but no node loses data or is expelled, so none may suspect that. The
+     * steps are spread over several rounds, so that tombstones are purged between them.
+     */
+    void runWithoutDataLoss(int steps) {
+        losesData = false;
+        run(steps, steps * 500);
+        for (ReplicationAnomaly anomaly :
+                List.of(ReplicationAnomaly.ROLLBACK, ReplicationAnomaly.MISMATCH)) {
+            HistoryOracle.check(counters.count(anomaly) == 0, "false alarm: %s", anomaly);
+        }
+    }
+
+    private void run(int steps, int millis) {
         nodes.forEach(node -> schedule(random.nextInt(2000), node::start));
         schedule(3000, this::connectAll);
-        int millis = steps * (100 + nodes.size()); // larger clusters bootstrap more slowly
         for (int i = 0; i < steps; i++) {
             schedule(4000 + random.nextInt(millis), this::write);
         }
@@ -455,7 +473,7 @@ final class Simulation {
 
     private void injectFault() {
         Node node = randomNode();
-        switch (random.nextInt(11)) {
+        switch (random.nextInt(losesData ? 11 : 9)) {
             case 0, 1 -> partition(node, other -> random.nextBoolean());
             case 2, 3, 4 -> connectAll();
             case 5 -> node.stop();
@@ -521,7 +539,9 @@ final class Simulation {
                 node.start();
             }
         }
-        corruptValue(randomNode());
+        if (losesData) {
+            corruptValue(randomNode());
+        }
         schedule(100, this::connectAll);
     }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.OptionalLong;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.LongStream;
 
 /** Tests that replicas converge to the expected state under random faults without losing writes. */
@@ -24,6 +25,14 @@ class SimulationTest {
         LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> run(seed, Fault.NONE));
     }
 
+    /** The repair after a rollback duplicates versions, which can revoke a refreshed token. */
+    @Test
+    void repairsNothingUnlessDataWasLost() {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+            run(seed, Fault.NONE, Simulation::runWithoutDataLoss);
+        }
+    }
+
     /**
      * Regression test: with this seed, a tombstone was purged while a membership record was being
      * written.
@@ -31,6 +40,12 @@ class SimulationTest {
     @Test
     void retainsTombstoneDuringMemberRegistration() {
         run(3223, Fault.NONE);
+    }
+
+    /** Regression test: with this seed, the first node purged tombstones before it had a peer. */
+    @Test
+    void repairsNothingWhenSecondNodeJoins() {
+        run(692, Fault.NONE, Simulation::runWithoutDataLoss);
     }
 
     /** Simulating 1,000 replicas takes minutes; see the bundle's README. */
@@ -58,9 +73,13 @@ class SimulationTest {
     }
 
     private static void run(long seed, Fault fault) {
+        run(seed, fault, Simulation::run);
+    }
+
+    private static void run(long seed, Fault fault, ObjIntConsumer<Simulation> scenario) {
         int size = REPLICAS > 0 ? REPLICAS : 2 + (int) (seed % 4);
         try {
-            new Simulation(seed, size, fault).run(40 + (int) (seed % 60));
+            scenario.accept(new Simulation(seed, size, fault), 40 + (int) (seed % 60));
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
                     "seed %d: replay it with -Dsimulation.first=%d -Dsimulation.seeds=1"
