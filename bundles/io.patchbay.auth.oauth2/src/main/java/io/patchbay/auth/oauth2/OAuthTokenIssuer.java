@@ -158,7 +158,7 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
                 continue;
             }
             if (other.expiresAt() <= now && !keepsExpired) {
-                transaction.remove(other.key(realm));
+                transaction.discard(other.key(realm));
             } else if (other.isRefreshable() == added.isRefreshable()) {
                 competing.add(other);
             }

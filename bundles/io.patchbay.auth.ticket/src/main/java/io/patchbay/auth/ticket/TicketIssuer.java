@@ -292,7 +292,9 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
                     other.expiresAt() <= now
                             && !authority.keepsExpiredSessions(added.authrealm())
                             && !others.get(i).awaitsLogout(subject.browser());
-            if (i >= settings.get().maxPerUser() - 1 || isUnused) {
+            if (isUnused) {
+                transaction.discard(other.key());
+            } else if (i >= settings.get().maxPerUser() - 1) {
                 transaction.remove(other.key());
             }
         }

@@ -172,6 +172,11 @@ public final class OperationExecutor implements AutoCloseable {
         return execute(requester, operation, WriteOrigin.USER);
     }
 
+    /** Submits an operation whose removals are a {@link WriteOrigin#CLEANUP}. */
+    public CompletionStage<Void> executeCleanup(VoidOperation operation) {
+        return execute(Requester.current(), operation, WriteOrigin.CLEANUP);
+    }
+
     CompletionStage<Void> execute(
             Requester requester, VoidOperation operation, WriteOrigin origin) {
         Operation<Boolean> withResult =

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -76,6 +78,16 @@ final class OrphanCleaner {
                 WriteOrigin.CLEANUP,
                 (transaction, id) ->
                         transaction.purgeIf(id, (current, value) -> current.isOrphan(id, value)));
+    }
+
+    /** Removes those of the records that still have the given stored values. */
+    CompletionStage<Void> removeUnchanged(Map<RecordId, byte[]> values) {
+        return purge(
+                List.copyOf(values.keySet()),
+                WriteOrigin.CLEANUP,
+                (transaction, id) ->
+                        transaction.purgeIf(
+                                id, (current, value) -> Arrays.equals(value, values.get(id))));
     }
 
     private CompletionStage<Void> purge(

@@ -47,6 +47,7 @@ public final class RecordTransaction implements RecordView {
     private final Overlay stored;
     private final RecordWriter writer;
     private final List<RecordId> orphans = new ArrayList<>();
+    private final Map<RecordId, byte[]> discarded = new LinkedHashMap<>();
     private boolean isSelfService;
 
     RecordTransaction(
@@ -63,6 +64,7 @@ public final class RecordTransaction implements RecordView {
         stored.writes.putAll(nested.stored.writes);
         stored.view = null;
         orphans.addAll(nested.orphans);
+        discarded.putAll(nested.discarded);
         return result;
     }
 
@@ -165,6 +167,14 @@ public final class RecordTransaction implements RecordView {
     }
 
     /**
+     * Removes a record without children in a {@link WriteOrigin#CLEANUP} after the commit, unless
+     * it has changed by then. Has no effect in a transaction without writes.
+     */
+    public void discard(RecordId id) {
+        stored.read(id).ifPresent(value -> discarded.put(id, value));
+    }
+
+    /**
      * Removes a record without children even if it is absent, so that the removal also wins over a
      * creation that this node has not received.
      */
@@ -248,6 +258,11 @@ public final class RecordTransaction implements RecordView {
     /** Returns the records that have probably become orphans. */
     List<RecordId> orphans() {
         return orphans;
+    }
+
+    /** Returns the stored values to remove after the commit. */
+    Map<RecordId, byte[]> discarded() {
+        return discarded;
     }
 
     private static List<Change> toChanges(Map<RecordId, Optional<byte[]>> values) {

@@ -134,7 +134,8 @@ public final class SecurityRepository implements RecordView {
     }
 
     /**
-     * Commits a transaction atomically, and then removes the children of the records it deleted.
+     * Commits a transaction atomically, and then removes the children of the records it deleted and
+     * the records it discarded.
      *
      * @return {@code false} if a record that it read has changed, in which case nothing was written
      */
@@ -144,7 +145,7 @@ public final class SecurityRepository implements RecordView {
             return CompletableFuture.completedStage(true);
         }
         Optional<Uri> fullRealm =
-                transaction.origin() == WriteOrigin.USER ? quota.admit(writes) : Optional.empty();
+                transaction.origin() == WriteOrigin.USER ? admit(transaction) : Optional.empty();
         if (fullRealm.isPresent()) {
             String message =
                     "memory limit reached: the stored records of realm "
@@ -163,17 +164,25 @@ public final class SecurityRepository implements RecordView {
                 .thenCompose(
                         isCommitted ->
                                 isCommitted
-                                        ? removeChildren(transaction)
+                                        ? cleanUp(transaction)
                                         : CompletableFuture.completedStage(false));
     }
 
-    private CompletionStage<Boolean> removeChildren(RecordTransaction committed) {
+    /** Counts discarded records as removed, so that a full realm can replace expired tokens. */
+    private Optional<Uri> admit(RecordTransaction transaction) {
+        var changes = new ArrayList<>(transaction.writes());
+        transaction.discarded().keySet().forEach(id -> changes.add(id.remove()));
+        return quota.admit(changes);
+    }
+
+    private CompletionStage<Boolean> cleanUp(RecordTransaction committed) {
         return cleaner.remove(committed.orphans())
+                .thenCompose(done -> cleaner.removeUnchanged(committed.discarded()))
                 .handle(
                         (done, failure) -> {
                             if (failure != null) {
                                 LOG.warn(
-                                        "Failed to remove the children of a deleted security record: {}; they have no effect and will be removed later",
+                                        "Failed to remove obsolete security records: {}; they have no effect and will be removed later",
                                         failure.getMessage());
                             }
                             return true;

@@ -289,6 +289,11 @@ public class StoredTokenAuthority implements TokenAuthority {
         }
 
         @Override
+        public void discard(TokenKey key) {
+            transaction.discard(RecordId.of(key));
+        }
+
+        @Override
         public void revokeUnseen(TokenKind kind, Uri realm, String holder, String scope) {
             String name = PrincipalNames.normalize(holder);
             transaction.revokeScope(RecordId.revocation(RecordId.mapOf(kind), realm, name, scope));

@@ -25,6 +25,9 @@ import java.util.function.Predicate;
 /**
  * Removes the tickets and OAuth 2 grants that a change of their user has invalidated. That ends
  * their sessions, and keeps them invalid if the realm file restores an identical user. Thread-safe.
+ *
+ * <p>Every node does this for the records that it knows. The removals are cleanups, so that they do
+ * not revoke a successor that another node has stored under the same key.
  */
 public final class TokenRevoker implements AutoCloseable {
     /** Bounds the size of one transaction. */
@@ -94,7 +97,7 @@ public final class TokenRevoker implements AutoCloseable {
         if (repository.ids(RecordId.TICKETS, RecordId.userPrefix(realm, username)).isEmpty()) {
             return;
         }
-        executor.execute(
+        executor.executeCleanup(
                 (transaction, events) -> {
                     Optional<UserRecord> user = transaction.findUser(realm, username);
                     Uri sso = user.map(UserRecord::ssoRealmUri).orElse(null);
@@ -141,7 +144,7 @@ public final class TokenRevoker implements AutoCloseable {
     /** Removes the records, except those that a new token has replaced in the meantime. */
     private void revoke(List<TokenRecord> tokens) {
         if (!tokens.isEmpty()) {
-            executor.execute(
+            executor.executeCleanup(
                     (transaction, events) ->
                             tokens.stream()
                                     .filter(token -> !transaction.isRevoked(token))

@@ -40,6 +40,13 @@ public interface TokenRecords {
         void remove(TokenKey key);
 
         /**
+         * Removes an expired record after the commit of the other changes; until then, reads still
+         * find it. Unlike {@link #remove}, it spares a successor that another node stores under the
+         * same key.
+         */
+        void discard(TokenKey key);
+
+        /**
          * Revokes the records of a holder that other nodes have stored or will store before they
          * receive this change. Call it after the known records have been removed.
          *
