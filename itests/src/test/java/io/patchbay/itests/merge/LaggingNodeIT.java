@@ -18,6 +18,7 @@ import io.patchbay.auth.ticket.TicketAuth;
 import io.patchbay.auth.ticket.TicketIssuer;
 import io.patchbay.auth.ticket.TicketScope;
 import io.patchbay.security.key.SigningKey;
+import io.patchbay.security.realm.EffectiveRealmPolicy;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.spi.token.TokenAuthority;
@@ -125,6 +126,9 @@ class LaggingNodeIT {
     private enum Access {
         REALM,
         OPEN_REALM,
+        STATIC_TICKETS,
+        EXPIRED_SESSIONS,
+        AUTHENTICATOR,
         SIGNING_KEY,
         USER,
         GROUP,
@@ -136,6 +140,7 @@ class LaggingNodeIT {
         SOURCE,
         TICKET,
         SSO_TICKET,
+        SSO_TICKET_OF_NEW_USER,
         TOKEN
     }
 
@@ -144,6 +149,20 @@ class LaggingNodeIT {
                 switch (access) {
                     case REALM -> node.realms.create(Map.of("uri", "new"));
                     case OPEN_REALM -> node.realms.setSecurityEnabled(REALM, false);
+                    case STATIC_TICKETS ->
+                            node.realms.update(REALM, Map.of("static_tickets", true));
+                    case EXPIRED_SESSIONS ->
+                            node.realms.update(REALM, Map.of("close_on_token_expiry", false));
+                    case AUTHENTICATOR ->
+                            node.realms.update(
+                                    REALM,
+                                    Map.of(
+                                            "dynamic_authenticators",
+                                            Map.of(
+                                                    "ticket",
+                                                    Map.of(
+                                                            "procedure",
+                                                            "com.example.authenticate"))));
                     case SIGNING_KEY ->
                             node.realms.update(
                                     REALM,
@@ -164,7 +183,24 @@ class LaggingNodeIT {
                             node.browserLogin(REALM, "alice")
                                     .thenAccept(issued -> secret = issued.token());
                     case SSO_TICKET ->
-                            issueSsoTicket(node).thenAccept(issued -> secret = issued.token());
+                            issueSsoTicket(node, "sam")
+                                    .thenAccept(issued -> secret = issued.token());
+                    case SSO_TICKET_OF_NEW_USER -> {
+                        if (!node.records.hasUser(REALM, "sue")) {
+                            node.await(
+                                    node.users.add(
+                                            REALM,
+                                            Map.of(
+                                                    "username",
+                                                    "sue",
+                                                    "sso_realm_uri",
+                                                    "sso",
+                                                    "password",
+                                                    "secret")));
+                        }
+                        yield issueSsoTicket(node, "sue")
+                                .thenAccept(issued -> secret = issued.token());
+                    }
                     case TOKEN ->
                             node.tokens
                                     .grant(REALM, oauthGrant(node))
@@ -180,6 +216,9 @@ class LaggingNodeIT {
         return switch (access) {
             case REALM -> node.records.realm(Uri.of("new")).isPresent();
             case OPEN_REALM -> !node.realms.isSecured(REALM);
+            case STATIC_TICKETS -> policy(node).acceptsStaticTickets();
+            case EXPIRED_SESSIONS -> !policy(node).closesOnTokenExpiry();
+            case AUTHENTICATOR -> !policy(node).dynamicAuth().authenticators().isEmpty();
             case SIGNING_KEY -> node.authority.publicKeys(REALM).size() > 1;
             case USER ->
                     node.records.findUser(REALM, "bob").filter(UserRecord::isEnabled).isPresent();
@@ -190,9 +229,14 @@ class LaggingNodeIT {
             case KEY -> alice.test(user -> user.authorizedKeys().contains(KEY));
             case GRANT -> !node.grants.list(REALM).isEmpty();
             case SOURCE -> !node.sources.list(REALM).isEmpty();
-            case TICKET, SSO_TICKET -> node.tickets.verify(REALM, secret).isPresent();
+            case TICKET, SSO_TICKET, SSO_TICKET_OF_NEW_USER ->
+                    node.tickets.verify(REALM, secret).isPresent();
             case TOKEN -> node.await(node.tokens.introspect(REALM, secret)).isPresent();
         };
+    }
+
+    private static EffectiveRealmPolicy policy(SimulatedNode node) {
+        return node.directory.find(REALM).orElseThrow().policy();
     }
 
     private static CompletionStage<?> addSource(SimulatedNode node, String method) {
@@ -200,14 +244,15 @@ class LaggingNodeIT {
                 REALM, Map.of("usernames", "alice", "authmethod", method, "cidr", "10.0.0.0/8"));
     }
 
-    private static CompletionStage<TicketIssuer.IssuedTicket> issueSsoTicket(SimulatedNode node) {
+    private static CompletionStage<TicketIssuer.IssuedTicket> issueSsoTicket(
+            SimulatedNode node, String username) {
         var verified =
                 node.directory
-                        .account(REALM, "sam")
+                        .account(REALM, username)
                         .orElseThrow()
                         .authentication(REALM, "password");
-        Identity sam = Identity.ofUser("sam", "password").withAuthentication(verified);
-        return node.tickets.issue(REALM, sam, 0, new TicketScope(null, null, null), 0);
+        Identity user = Identity.ofUser(username, "password").withAuthentication(verified);
+        return node.tickets.issue(REALM, user, 0, new TicketScope(null, null, null), 0);
     }
 
     private static Grant oauthGrant(SimulatedNode node) {
@@ -244,6 +289,12 @@ class LaggingNodeIT {
                                 Map.of("private_keys", List.of(FIRST_SIGNING_KEY))),
                         false,
                         Access.SIGNING_KEY),
+                realmUpdate(Map.of("static_tickets", false), Access.STATIC_TICKETS),
+                realmUpdate(Map.of("close_on_token_expiry", true), Access.EXPIRED_SESSIONS),
+                realmUpdate(Map.of("dynamic_authenticators", Map.of()), Access.AUTHENTICATOR),
+                realmUpdate(
+                        Map.of("groups", List.of(Map.of("name", "dev", "groups", List.of()))),
+                        Access.PARENT_GROUP),
                 new Removal("user.delete", bob, true, Access.USER),
                 new Removal("user.delete", bob, false, addBob, Access.USER),
                 new Removal("user.disable", bob, true, Access.USER),
@@ -297,8 +348,30 @@ class LaggingNodeIT {
                 new Removal("ticket.revoke", Map.of(), true, Access.TICKET),
                 new Removal("ticket.revoke_all", holder, false, Access.TICKET),
                 new Removal("ticket.revoke_all", Map.of("authid", "sam"), false, Access.SSO_TICKET),
+                new Removal(
+                        "ticket.revoke_all",
+                        Map.of("authid", "sue"),
+                        false,
+                        Access.SSO_TICKET_OF_NEW_USER),
+                new Removal(
+                        "oauth2.token.revoke_all",
+                        Map.of("authid", "alice", "client_id", "App"),
+                        false,
+                        Access.TOKEN),
                 new Removal("oauth2.token.revoke", holder, true, Access.TOKEN),
                 new Removal("oauth2.token.revoke_all", holder, false, Access.TOKEN));
+    }
+
+    /** Applies the restriction beforehand, so that repeating it changes nothing on its node. */
+    private static Removal realmUpdate(Map<String, Object> data, Access access) {
+        Consumer<LaggingNodeIT> restrict =
+                test -> {
+                    test.lagging.await(test.lagging.realms.update(REALM, data));
+                    test.cluster.heal();
+                    test.cluster.isolate(test.lagging);
+                };
+        return new Removal(
+                "realm.update", Map.of("uri", "shop", "data", data), false, restrict, access);
     }
 
     @Test
@@ -423,6 +496,48 @@ class LaggingNodeIT {
         assertThat(issuer.records.ids(RecordId.TICKETS, RecordId.prefix(SSO))).isEmpty();
         assertThat(issuer.tickets.verify(REALM, revoked)).isEmpty();
         assertThat(has(lagging, Access.TICKET)).isTrue();
+    }
+
+    @Test
+    void keepsTicketThatReplacesOneOfTheOldPassword() {
+        give(issuer, Access.SSO_TICKET);
+        cluster.heal();
+        issuer.await(issuer.users.changePassword(REALM, "sam", "changed", null));
+        cluster.deliverOne(); // the password, but not the removal of the old ticket
+        cluster.isolate(lagging);
+        give(issuer, Access.SSO_TICKET);
+        cluster.heal();
+
+        assertThat(cluster.nodes()).allMatch(node -> has(node, Access.SSO_TICKET));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TICKET", "TOKEN"})
+    void keepsCredentialsThatReplaceExpiredOnes(Access access) {
+        cluster.heal();
+        cluster.nodes().forEach(node -> logInFromOwnDevice(node, access));
+        cluster.heal();
+        cluster.isolate(lagging);
+        cluster.now += Duration.ofDays(400).toMillis();
+
+        List<String> renewed =
+                cluster.nodes().stream().map(node -> logInFromOwnDevice(node, access)).toList();
+        cluster.heal();
+
+        for (String credential : renewed) {
+            secret = credential;
+            assertThat(cluster.nodes()).allMatch(node -> has(node, access));
+        }
+    }
+
+    private static String logInFromOwnDevice(SimulatedNode node, Access access) {
+        Identity alice = oauthGrant(node).user();
+        if (access == Access.TICKET) {
+            var scope = new TicketScope(REALM, null, node.name);
+            return node.await(node.tickets.issue(REALM, alice, 0, scope, 3600)).token();
+        }
+        var grant = new Grant(alice, "app", node.name, true);
+        return node.await(node.tokens.grant(REALM, grant)).orElseThrow().accessToken();
     }
 
     private enum Use {

@@ -11,6 +11,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.spi.management.Outcome;
+import io.patchbay.wamp.format.LetterCase;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -41,8 +42,9 @@ record TokenProcedures(OAuthTokenIssuer tokens) {
                         .handledBy(reporting(this::revokeAll)));
     }
 
+    /** A client ID is a case-insensitive username, which grants hold in lower case. */
     private static String client(ManagementCall call) {
-        return call.stringArg("client_id");
+        return LetterCase.lower(call.stringArg("client_id"));
     }
 
     private CompletionStage<?> get(ManagementCall call) {

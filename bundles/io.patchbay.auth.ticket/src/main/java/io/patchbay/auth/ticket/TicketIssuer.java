@@ -343,7 +343,11 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
             Uri realm, String username, boolean includesOtherRealms, Uri callerRealm) {
         Optional<TokenAccount> account = authority.account(realm, username);
         String name = account.map(TokenAccount::username).orElse(username);
-        Uri sso = account.map(TokenAccount::ssoRealm).orElse(null);
+        // A user that this node has not received yet may have SSO tickets.
+        Uri sso =
+                account.isPresent()
+                        ? account.get().ssoRealm()
+                        : authority.ssoRealm(realm).orElse(null);
         return authority.update(
                 callerRealm,
                 "",

@@ -29,12 +29,13 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
     public static final String ENABLED = "enabled";
     public static final String ALLOW_CONNECTIONS = "allow_connections";
     public static final String PROTOTYPE = "prototype_uri";
-    static final String AUTHENTICATORS = "dynamic_authenticators";
+    public static final String AUTHENTICATORS = "dynamic_authenticators";
     public static final String SSO = "sso_realm_uri";
     public static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
 
-    /** The sets that an update can declare complete; see {@link #limitOf}. */
-    static final Set<String> LIMITED_FIELDS = Set.of(GROUPS, ALIASES, KEYS, "private_keys");
+    /** The sets and objects that an update can declare complete; see {@link #limitOf}. */
+    static final Set<String> LIMITED_FIELDS =
+            Set.of(GROUPS, ALIASES, KEYS, "private_keys", AUTHENTICATORS);
 
     static final Set<String> SET_FIELDS =
             Set.of(GROUPS, ALIASES, KEYS, "private_keys", "encryption_keys", "disabled_features");

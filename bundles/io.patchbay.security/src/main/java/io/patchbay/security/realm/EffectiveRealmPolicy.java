@@ -183,7 +183,7 @@ public final class EffectiveRealmPolicy {
     /**
      * Returns the realm that stores the credentials of SSO users, or {@code null} if there is none.
      */
-    @Nullable Uri ssoRealm() {
+    public @Nullable Uri ssoRealm() {
         return settings.ssoRealmUri();
     }
 

@@ -221,6 +221,11 @@ public class StoredTokenAuthority implements TokenAuthority {
     }
 
     @Override
+    public Optional<Uri> ssoRealm(Uri realm) {
+        return directory.find(realm).map(security -> security.policy().ssoRealm());
+    }
+
+    @Override
     public Map<String, Object> info(Uri realm) {
         return executor.records().realm(realm).map(RealmRecord::info).orElse(Map.of());
     }

@@ -97,6 +97,9 @@ public interface TokenAuthority {
     /** Returns those of the groups that exist, with their direct and indirect parents. */
     Set<String> expandGroups(Uri realm, List<String> groups);
 
+    /** Returns the SSO realm to which the realm's new users can be linked. */
+    Optional<Uri> ssoRealm(Uri realm);
+
     /** Returns the realm's {@code info}, which may contain secrets. */
     Map<String, Object> info(Uri realm);
 
