@@ -481,6 +481,18 @@ class LaggingNodeIT {
     }
 
     @Test
+    void keepsMarkerWhileMemberIsCutOff() {
+        give(issuer, Access.SSO_TICKET);
+        call("ticket.revoke_all", Map.of("authid", "sam"));
+        lagging.skew = Duration.ofDays(31).toMillis();
+        lagging.records.removeOrphans();
+        lagging.skew = 0;
+        cluster.heal();
+
+        assertThat(cluster.nodes()).noneMatch(node -> has(node, Access.SSO_TICKET));
+    }
+
+    @Test
     void removesMarkerOnlyTogetherWithWhatItRevoked() {
         give(issuer, Access.SSO_TICKET);
         String revoked = secret;

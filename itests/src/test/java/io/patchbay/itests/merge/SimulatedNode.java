@@ -324,6 +324,20 @@ final class SimulatedNode implements AutoCloseable {
         }
 
         @Override
+        public Set<String> peerNames() {
+            var names = new TreeSet<>(Replica.members(new Disk(disk)).active());
+            names.remove(name);
+            return names;
+        }
+
+        @Override
+        public boolean isSyncedWith(String node) {
+            synchronized (SimulatedNode.this) {
+                return replica.protocol().hasSyncedWith(node);
+            }
+        }
+
+        @Override
         public String incarnation() {
             return disk.incarnation();
         }

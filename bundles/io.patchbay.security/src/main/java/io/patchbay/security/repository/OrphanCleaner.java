@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -45,19 +46,25 @@ final class OrphanCleaner {
 
     private final StoredRecords stored;
     private final InstantSource clock;
+    private final BooleanSupplier isSyncedWithAll;
     private final BiFunction<WriteOrigin, Consumer<RecordTransaction>, CompletionStage<Void>>
             transactions;
     private final Set<RecordId> suspects = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean needsFullScan = new AtomicBoolean(true);
     private volatile Instant lastPeriodicScan;
 
+    /**
+     * @param isSyncedWithAll whether this node has caught up with every member of the cluster
+     */
     OrphanCleaner(
             StoredRecords stored,
             InstantSource clock,
+            BooleanSupplier isSyncedWithAll,
             BiFunction<WriteOrigin, Consumer<RecordTransaction>, CompletionStage<Void>>
                     transactions) {
         this.stored = stored;
         this.clock = clock;
+        this.isSyncedWithAll = isSyncedWithAll;
         this.transactions = transactions;
         this.lastPeriodicScan = clock.instant();
     }
@@ -124,9 +131,11 @@ final class OrphanCleaner {
                 // Unlike a cleanup, this removal wins over a concurrent edit of the deleted user.
                 removeExpiredMarkers(RecordId.USERS, WriteOrigin.GENERATED);
             }
+            // A member that is cut off may hold records that only a marker voids.
+            boolean expiresRevocations = isPeriodic && isSyncedWithAll.getAsBoolean();
             List<RecordId> orphans = findOrphans();
             remove(orphans).toCompletableFuture().join();
-            if (isPeriodic) {
+            if (expiresRevocations) {
                 // Only now, because the records that a marker voids would be valid without it.
                 removeExpiredMarkers(RecordId.REVOCATIONS, WriteOrigin.CLEANUP);
             }

@@ -63,7 +63,12 @@ public final class SecurityRepository implements RecordView {
         this.stored = StoredRecords.of(store);
         this.clock = clock;
         this.random = random;
-        this.cleaner = new OrphanCleaner(stored, clock, this::transact);
+        this.cleaner =
+                new OrphanCleaner(
+                        stored,
+                        clock,
+                        () -> store.peerNames().stream().allMatch(store::isSyncedWith),
+                        this::transact);
         this.feed = new ChangeFeed(store, stored, cleaner::suspect);
         this.quota = new RecordQuota(store, clock, MemoryPolicy.STORED_RECORDS.bytes());
     }
