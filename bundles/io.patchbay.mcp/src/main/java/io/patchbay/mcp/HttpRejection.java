@@ -7,7 +7,6 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
-import java.util.List;
 import java.util.Map;
 
 /** Ends a request with an HTTP error status and a JSON-RPC error that has no ID. */
@@ -38,10 +37,7 @@ final class HttpRejection extends RuntimeException {
         if (reason.equals(WampException.QUOTA_EXCEEDED)) {
             return new HttpRejection(429, "a quota of the realm is exceeded");
         }
-        boolean isTemporary =
-                List.of(WampError.UNAVAILABLE, WampError.TIMEOUT, WampError.SYSTEM_SHUTDOWN)
-                        .contains(reason);
-        return isTemporary
+        return reason.equals(WampError.UNAVAILABLE)
                 ? new HttpRejection(503, "the realm is temporarily unavailable")
                 : new HttpRejection(401, "the token is not accepted");
     }

@@ -48,7 +48,9 @@ public interface LocalSessions {
      * @param connection the client's connection
      * @param loop the event loop for the session, or empty to use one that serves no connections
      * @return the session; on ABORT the stage fails with a {@link WampException} that has the
-     *     reason as its URI and the message as its argument
+     *     reason as its URI and the message as its argument. The reason of every temporary failure,
+     *     including a shutdown and a timeout, is {@code wamp.error.unavailable} or {@link
+     *     WampException#QUOTA_EXCEEDED}. The client should then keep its credentials
      */
     CompletionStage<LocalSession> join(
             Uri realm,

@@ -77,7 +77,7 @@ final class LocalHandshakeClient implements HandshakeClient {
 
     private void start(HandshakeService handshakeService, Message.Hello hello) {
         if (host.isDraining()) {
-            abort(WampError.SYSTEM_SHUTDOWN, "the router is shutting down");
+            abort(WampError.UNAVAILABLE, "the router is shutting down");
             return;
         }
         EventLoopExecutor.Timer deadline =
@@ -103,7 +103,6 @@ final class LocalHandshakeClient implements HandshakeClient {
     }
 
     private void onTimeout() {
-        // Callers take any other error for wrong credentials, and HTTP clients then discard them.
         abort(WampError.UNAVAILABLE, "the handshake timed out");
     }
 

@@ -114,7 +114,7 @@ class LocalHandshakeClientTest {
     void rejectsJoinWhileDraining() {
         kit.drain();
 
-        assertRejected(join("anonymous", ""), WampError.SYSTEM_SHUTDOWN);
+        assertRejected(join("anonymous", ""), WampError.UNAVAILABLE);
     }
 
     @Test

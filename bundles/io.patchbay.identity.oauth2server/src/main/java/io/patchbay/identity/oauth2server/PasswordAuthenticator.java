@@ -78,11 +78,10 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
     }
 
     private static OAuthException toOAuthException(Throwable failure, OAuthException rejection) {
-        Throwable cause = WampException.unwrap(failure);
-        return cause instanceof WampException error
-                        && (error.error().equals(WampError.UNAVAILABLE)
-                                || error.error().equals(WampException.QUOTA_EXCEEDED))
-                ? OAuthException.unavailable()
-                : rejection;
+        boolean isRejected =
+                WampException.unwrap(failure) instanceof WampException abort
+                        && !abort.error().equals(WampError.UNAVAILABLE)
+                        && !abort.error().equals(WampException.QUOTA_EXCEEDED);
+        return isRejected ? rejection : OAuthException.unavailable();
     }
 }

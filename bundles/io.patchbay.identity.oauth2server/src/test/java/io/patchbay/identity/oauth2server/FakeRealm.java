@@ -7,8 +7,11 @@ import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -31,6 +34,7 @@ final class FakeRealm implements AccessTokens {
     final List<Grant> grants = new ArrayList<>();
     int failedLogins;
     boolean isServing = true;
+    Optional<RuntimeException> loginFailure = Optional.empty();
 
     LocalSessions sessions() {
         return proxy(
@@ -42,9 +46,12 @@ final class FakeRealm implements AccessTokens {
     }
 
     private CompletionStage<LocalSession> join(String name, Object password) {
+        if (loginFailure.isPresent()) {
+            return failedStage(loginFailure.get());
+        }
         if (!password.equals(PASSWORDS.get(name))) {
             failedLogins++;
-            return failedStage(new IllegalStateException("authentication failed"));
+            return failedStage(new WampException(WampError.AUTHENTICATION_FAILED, Payload.EMPTY));
         }
         Identity identity = Identity.ofUser(name, "password");
         return completedStage(proxy(LocalSession.class, (self, method, args) -> identity));

@@ -9,9 +9,12 @@ import io.patchbay.api.auth.AccessTokens.TokenOptions;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.json.Json;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +25,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 class OAuth2LoginEndpointsTest {
     private static final ConnectionInfo CONNECTION =
@@ -158,6 +162,23 @@ class OAuth2LoginEndpointsTest {
                 post(TOKEN, "", "grant_type=refresh_token&refresh_token=x&client_id=spa");
 
         assertThat(response.status()).isEqualTo(503);
+    }
+
+    /** A client discards its refresh token after status 400 or 401. */
+    @Test
+    void doesNotBlameCredentialsForTemporaryFailure() {
+        for (RuntimeException failure :
+                List.of(
+                        new WampException(WampError.UNAVAILABLE, Payload.EMPTY),
+                        new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY),
+                        new IllegalStateException("internal error"))) {
+            realm.loginFailure = Optional.of(failure);
+
+            HttpResponse response =
+                    post(TOKEN, "app:a b", "grant_type=refresh_token&refresh_token=r");
+
+            assertThat(response.status()).as("%s", failure).isEqualTo(503);
+        }
     }
 
     @Test
