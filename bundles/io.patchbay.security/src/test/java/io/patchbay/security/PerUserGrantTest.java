@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -129,6 +130,31 @@ class PerUserGrantTest {
     })
     void deniesWiderPatternsAndDeniedUris(String uri, MatchPolicy match) {
         assertThat(may(joe, Action.SUBSCRIBE, uri, match)).isFalse();
+    }
+
+    @Test
+    void addedUserOwnsNameSinceCreationOnlyIfPredecessorIsKnown() {
+        Session admin = node.open(REALM, Identity.AUTH_CALLER);
+        long start = System.currentTimeMillis();
+        node.call(admin, "user.delete", Map.of("username", "ann")).orElseThrow();
+        for (String name : List.of("ann", "new")) {
+            node.call(admin, "user.add", Map.of("data", Map.of("username", name))).orElseThrow();
+            Map<String, Object> keys = Map.of("authorized_keys", List.of("ab".repeat(32)));
+            node.call(admin, "user.update", Map.of("username", name, "data", keys)).orElseThrow();
+        }
+        long end = System.currentTimeMillis();
+
+        long markerLifetime = Duration.ofDays(30).toMillis();
+        assertThat(nameOwnedSince("joe")).isZero();
+        assertThat(nameOwnedSince("ann")).isBetween(start, end);
+        assertThat(nameOwnedSince("new") + markerLifetime).isBetween(start, end);
+    }
+
+    private long nameOwnedSince(String username) {
+        return node.login(REALM, username, "trust", "")
+                .orElseThrow()
+                .permissions()
+                .nameOwnedSince();
     }
 
     @Test

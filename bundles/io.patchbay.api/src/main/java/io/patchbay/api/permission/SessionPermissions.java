@@ -86,4 +86,17 @@ public interface SessionPermissions {
     default boolean isAccountReplaced() {
         return false;
     }
+
+    /**
+     * Returns the time in epoch milliseconds before which the session's authid may have named
+     * another account, or 0 if there was none.
+     */
+    default long nameOwnedSince() {
+        return 0;
+    }
+
+    /** Returns whether no grant allows the action on a URI, except those with {@code {authid}}. */
+    default boolean requiresPerUserGrant(Action action, Uri uri) {
+        return false;
+    }
 }

@@ -251,7 +251,11 @@ public final class Broker {
 
     private void replayRetained(Subscriber subscriber) {
         if (subscriber.subscription.match() == MatchPolicy.EXACT) {
-            RetainedEventReplay.deliverLatest(retained, subscriber.subscription.uri(), subscriber);
+            RetainedEventReplay.deliverLatest(
+                    retained,
+                    subscriber.subscription.uri(),
+                    subscriber,
+                    subscriber.session.permissions());
         } else {
             new RetainedEventReplay(retained, subscriber).start();
         }

@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.history.LoggedEvent;
@@ -47,17 +48,23 @@ public record HistoryEvent(Dict details, Payload payload) {
     }
 
     /** Returns whether the session would receive the event as a subscriber. Thread-safe. */
-    public static boolean isAddressedTo(LoggedEvent event, RouterSession session) {
-        return audienceOf(event).includes(session);
+    public static boolean isAddressedTo(
+            LoggedEvent event, RouterSession session, SessionPermissions permissions) {
+        SubscriberFilter audience = audienceOf(event);
+        return audience.includes(session)
+                && !audience.isForPredecessorOf(permissions, event.topic(), event.timeMillis());
     }
 
     /**
      * Returns whether a query may show the event: the specification omits events that were
      * restricted by session ID, and does not exclude the publisher. Thread-safe.
      */
-    public static boolean isVisibleTo(LoggedEvent event, Identity reader) {
+    public static boolean isVisibleTo(
+            LoggedEvent event, Identity reader, SessionPermissions permissions) {
         SubscriberFilter audience = audienceOf(event);
-        return audience.isSessionIndependent() && audience.includes(reader);
+        return audience.isSessionIndependent()
+                && audience.includes(reader)
+                && !audience.isForPredecessorOf(permissions, event.topic(), event.timeMillis());
     }
 
     private static SubscriberFilter audienceOf(LoggedEvent event) {

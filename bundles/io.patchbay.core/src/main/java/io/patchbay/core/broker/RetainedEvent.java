@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
@@ -38,6 +39,11 @@ record RetainedEvent(
     /** Returns whether the event has an eligible or exclude list. */
     boolean isFiltered() {
         return !filter.lists().isEmpty();
+    }
+
+    /** See {@link SubscriberFilter#isForPredecessorOf}. */
+    boolean isForPredecessorOf(SessionPermissions subscriber) {
+        return filter.isForPredecessorOf(subscriber, topic, publishedMicros / 1000);
     }
 
     boolean isTombstone() {

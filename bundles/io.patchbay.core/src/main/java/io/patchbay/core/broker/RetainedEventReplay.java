@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
@@ -19,11 +20,15 @@ final class RetainedEventReplay {
     private final RouterSession session;
     private final Iterator<Uri> topics;
 
+    /** Those that authorized the subscription, because the realm may be suspended later. */
+    private final SessionPermissions permissions;
+
     RetainedEventReplay(RetainedEvents events, Subscriber subscriber) {
         this.events = events;
         this.subscriber = subscriber;
         this.session = subscriber.session;
         this.topics = events.topics();
+        this.permissions = session.permissions();
     }
 
     /** Starts the replay unless one is already running for the subscriber. */
@@ -53,19 +58,23 @@ final class RetainedEventReplay {
     private void deliverIfMatching(Uri topic) {
         Subscription subscription = subscriber.subscription;
         if (subscription.match().matches(subscription.uri(), topic)) {
-            deliverLatest(events, topic, subscriber);
+            deliverLatest(events, topic, subscriber, permissions);
         }
     }
 
     /** Delivers the topic's latest retained event for which the session is eligible, if any. */
-    static void deliverLatest(RetainedEvents events, Uri topic, Subscriber subscriber) {
+    static void deliverLatest(
+            RetainedEvents events,
+            Uri topic,
+            Subscriber subscriber,
+            SessionPermissions permissions) {
         if (subscriber.isRelay) {
             deliverToRelay(events, topic, subscriber);
             return;
         }
         RouterSession session = subscriber.session;
         RetainedEvent latest = events.latest(topic, session, session.loop().nanoTime());
-        if (latest != null) {
+        if (latest != null && !latest.isForPredecessorOf(permissions)) {
             var event =
                     EncodedEvent.ofReplay(
                             latest.toEvent(subscriber.subscription), events.encodings());

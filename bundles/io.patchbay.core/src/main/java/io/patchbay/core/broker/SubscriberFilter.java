@@ -1,10 +1,13 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.AuthNameList;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -157,6 +160,23 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
                 .findFirst()
                 .map(FilterList::explainExclusion)
                 .orElse("the receiver is the publisher, and the option exclude_me is not false");
+    }
+
+    /**
+     * Returns whether a stored event with this filter would reach a subscriber only because of its
+     * name, and is older than its account. Thread-safe.
+     *
+     * @param timeMillis the publication time in epoch milliseconds
+     */
+    boolean isForPredecessorOf(SessionPermissions subscriber, Uri topic, long timeMillis) {
+        return timeMillis < subscriber.nameOwnedSince()
+                && (hasEligibleAuthids()
+                        || subscriber.requiresPerUserGrant(Action.SUBSCRIBE, topic));
+    }
+
+    private boolean hasEligibleAuthids() {
+        return lists.stream()
+                .anyMatch(list -> list.isEligibleList && list.attribute == Attribute.AUTHID);
     }
 
     /** Returns whether no list refers to session IDs, which are ephemeral. */

@@ -1,6 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.broker.HistoryEvent;
@@ -100,15 +101,23 @@ final class EventHistoryProcedures {
         int length =
                 topic.toString().length()
                         + Objects.requireNonNullElse(request.after(), "").length();
-        read(calls.open(call, length), call.caller(), logs, request);
-    }
-
-    private void read(HistoryCall call, RouterSession caller, EventLogs logs, ReadRequest request) {
+        RouterSession caller = call.caller();
+        SessionPermissions permissions = caller.permissions();
+        HistoryCall pending = calls.open(call, length);
         EventReader reader =
-                call.reader(
+                pending.reader(
                         event ->
                                 request.match().matches(request.topic(), event.topic())
-                                        && HistoryEvent.isAddressedTo(event, caller));
+                                        && HistoryEvent.isAddressedTo(event, caller, permissions));
+        read(pending, caller, logs, request, reader);
+    }
+
+    private void read(
+            HistoryCall call,
+            RouterSession caller,
+            EventLogs logs,
+            ReadRequest request,
+            EventReader reader) {
         call.await(
                 logs.read(request, reader),
                 page -> {
@@ -118,7 +127,7 @@ final class EventHistoryProcedures {
                         return;
                     }
                     if (count > 1) {
-                        read(call, caller, logs, request.withLimit(count / 2));
+                        read(call, caller, logs, request.withLimit(count / 2), reader);
                     } else if (count == 1) {
                         call.fail(undeliverableEvent(page.position()));
                     } else {
@@ -186,6 +195,7 @@ final class EventHistoryProcedures {
             boolean followsCrossbar) {
         MatchPolicy match = subscription.match();
         Identity caller = call.caller().identity();
+        SessionPermissions permissions = call.caller().permissions();
         LogId log = logsCovering(match, subscription.uri()).getFirst();
         EventLogs logs = service();
         HistoryCall pending = calls.open(call, 0);
@@ -194,7 +204,7 @@ final class EventHistoryProcedures {
                         event ->
                                 match.matches(subscription.uri(), event.topic())
                                         && arguments.selects(event)
-                                        && HistoryEvent.isVisibleTo(event, caller));
+                                        && HistoryEvent.isVisibleTo(event, caller, permissions));
         Formatter shape =
                 followsCrossbar
                         ? this::addCrossbarFields

@@ -12,6 +12,7 @@ import io.patchbay.testsupport.MemoryStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,8 @@ final class EventLogFixture implements AutoCloseable {
     private final MemoryStore store = new MemoryStore();
     private final List<EventLogService> services = new ArrayList<>();
 
+    private InstantSource clock;
+
     private record Alone(
             String self, Set<String> members, Set<String> removed, Set<String> reachable)
             implements Membership {}
@@ -34,7 +37,13 @@ final class EventLogFixture implements AutoCloseable {
         this.kit = kit;
         this.directory = directory;
         this.loop = kit.loop(0);
+        this.clock = () -> Instant.ofEpochSecond(1_700_000_000, loop.nanoTime());
         start();
+    }
+
+    /** Gives later events the time of the clock that the security records use. */
+    void useSystemClock() {
+        clock = InstantSource.system();
     }
 
     MemoryStore store() {
@@ -59,7 +68,7 @@ final class EventLogFixture implements AutoCloseable {
                             store,
                             new Alone(name, Set.of(), Set.of(), Set.of()),
                             loop,
-                            () -> Instant.ofEpochSecond(1_700_000_000, loop.nanoTime()),
+                            () -> clock.instant(),
                             "boot");
             service.start();
             for (int i = 0; i < services.size(); i++) {

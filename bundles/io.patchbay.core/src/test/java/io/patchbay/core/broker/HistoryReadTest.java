@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.session.Identity;
@@ -410,6 +411,60 @@ class HistoryReadTest {
 
         Message.Error gap = error(joinAsUser("joe"), "name", "billing");
         assertThat(gap.payload().args().getFirst()).asString().contains("does not exist");
+    }
+
+    @Test
+    void hidesStoredEventsForDeletedUserFromUserOfSameName() {
+        String realm =
+                """
+                [{"uri": "realm1", "authmethods": ["ticket"], "users": [%s],
+                  "history": [{"uri": "com.example.", "match": "prefix"}],
+                  "sources": [{"usernames": "all", "authmethod": "ticket", "cidr": "127.0.0.0/8"}],
+                  "grants": [
+                    {"roles": "all", "permissions": ["wamp.publish", "wamp.call"], "uri": "*"},
+                    {"roles": "all", "permissions": ["wamp.subscribe"], "uri": "com.example.shared."},
+                    {"roles": "all", "permissions": ["wamp.subscribe"], "uri": "com.example.user.{authid}."}]}]
+                """;
+        String withJoe = realm.formatted("{\"username\": \"joe\"}");
+        String own = "com.example.user.joe.items";
+        String addressed = "com.example.shared.addressed";
+        String shared = "com.example.shared.news";
+        Dict retain = Dict.of("retain", true);
+        kit.realms(withJoe);
+        publish(own, retain, "old");
+        publish(addressed, retain.with("eligible_authid", List.of("joe")), "old");
+        publish(shared, retain, "old");
+        List.of(own, addressed, shared).forEach(topic -> assertStoredEvents(topic, "old"));
+
+        kit.realms(realm.formatted(""));
+        long published = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > published);
+        kit.realms(withJoe);
+
+        assertStoredEvents(own);
+        assertStoredEvents(addressed);
+        assertStoredEvents(shared, "old");
+        logs.useSystemClock();
+        publish(own, retain, "new");
+        assertStoredEvents(own, "new");
+    }
+
+    /** Checks each way in which joe can get the past events of a topic. */
+    private void assertStoredEvents(String topic, Object... values) {
+        TestClient joe = joinAsUser("joe");
+        Dict retained = Dict.of("get_retained", true);
+        long subscription = 0;
+        for (String match : List.of("prefix", "exact")) {
+            subscription = joe.subscribe(topic, retained.with("match", match));
+            for (Object value : values) {
+                assertThat(joe.next(Message.Event.class).payload().args()).containsExactly(value);
+            }
+            assertThat(joe.received()).isEmpty();
+        }
+        call(joe, topic, "start", "earliest");
+        assertThat(page(joe).values).containsExactly(values);
+        joe.call("wamp.subscription.get_events", subscription);
+        assertThat(joe.next(Message.Result.class).payload().args()).hasSameSizeAs(values);
     }
 
     private TestClient joinAsUser(String username) {

@@ -62,7 +62,7 @@ public record UserRecordBuilder(RecordView users, String newId, long session) {
                         && previous.authorizedKeys().equals(user.authorizedKeys());
         return hasSameCredentials
                 ? previous.revision()
-                : new UserRevision(previous.revision().id(), "", session);
+                : previous.revision().withCredentials("", session);
     }
 
     /** Serializes a user with the revision that follows from the stored user. */

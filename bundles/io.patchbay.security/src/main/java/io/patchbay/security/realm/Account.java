@@ -77,6 +77,12 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
         return credentialOwner.credentialsDigest();
     }
 
+    /** See {@link io.patchbay.api.permission.SessionPermissions#nameOwnedSince}. */
+    long nameOwnedSince() {
+        return Math.max(
+                user.revision().nameOwnedSince(), credentialOwner.revision().nameOwnedSince());
+    }
+
     public String username() {
         return user.username();
     }

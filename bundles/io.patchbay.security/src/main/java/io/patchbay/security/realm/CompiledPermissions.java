@@ -130,6 +130,12 @@ final class CompiledPermissions {
                         : allowsPattern(bit, uri, match));
     }
 
+    /** Returns whether the grants without {@code {authid}} allow the action on a URI. */
+    boolean isAllowedForAnyName(Action action, Uri uri) {
+        int actions = globalActions | GrantIndex.allowedActions(sharedEffects(uri));
+        return (actions & 1 << action.ordinal()) != 0;
+    }
+
     /** Returns the grants that decide a permission on a URI or pattern, in no particular order. */
     List<CompiledGrant> decidingGrants(String permission, Uri uri, MatchPolicy match) {
         return grants(grant -> grant.decides(permission, uri, match));

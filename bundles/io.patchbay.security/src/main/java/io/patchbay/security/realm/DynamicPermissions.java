@@ -113,4 +113,14 @@ record DynamicPermissions(
     public boolean isAccountReplaced() {
         return granted.isAccountReplaced();
     }
+
+    @Override
+    public long nameOwnedSince() {
+        return granted.nameOwnedSince();
+    }
+
+    @Override
+    public boolean requiresPerUserGrant(Action action, Uri uri) {
+        return granted.requiresPerUserGrant(action, uri);
+    }
 }

@@ -377,7 +377,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 isRevocable ? epochs : null,
                 stripe,
                 epochs.get(stripe),
-                false);
+                false,
+                0);
     }
 
     private static CompiledPermissions externalPermissions(
@@ -420,10 +421,15 @@ public final class StoredRealmSecurity implements RealmSecurity {
             EffectiveRealmPolicy policy, Identity identity) {
         int stripe = UserChangeCounters.stripe(identity.authid());
         int epoch = epochs.get(stripe);
-        boolean isReplaced =
-                account(identity.authid()).filter(found -> isReplaced(identity, found)).isPresent();
+        Optional<Account> account = account(identity.authid());
         return new GrantedPermissions(
-                policy, userPermissions(policy, identity), epochs, stripe, epoch, isReplaced);
+                policy,
+                userPermissions(policy, identity),
+                epochs,
+                stripe,
+                epoch,
+                account.filter(found -> isReplaced(identity, found)).isPresent(),
+                account.map(Account::nameOwnedSince).orElse(0L));
     }
 
     private CompiledPermissions userPermissions(EffectiveRealmPolicy policy, Identity identity) {
@@ -475,7 +481,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
             @Nullable UserChangeCounters epochs,
             int stripe,
             int epoch,
-            boolean isAccountReplaced)
+            boolean isAccountReplaced,
+            long nameOwnedSince)
             implements SessionPermissions {
         @Override
         public Set<String> groupsOf(List<String> roles) {
@@ -485,6 +492,11 @@ public final class StoredRealmSecurity implements RealmSecurity {
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
             return permissions.isAllowed(action, uri, match);
+        }
+
+        @Override
+        public boolean requiresPerUserGrant(Action action, Uri uri) {
+            return !permissions.isAllowedForAnyName(action, uri);
         }
 
         @Override

@@ -190,14 +190,14 @@ public record UserRecord(
 
     /** Returns a copy with the given credentials. */
     public UserRecord withCredentials(List<String> keys, Map<String, Object> newHash) {
-        return with(keys, newHash, UserRevision.of(revision.id()));
+        return with(keys, newHash, revision.withCredentials("", 0));
     }
 
     /**
      * Returns a copy with a new hash of the same password and unchanged {@link #credentialsDigest}.
      */
     public UserRecord withRehashedPassword(Map<String, Object> hash) {
-        var unchanged = new UserRevision(revision.id(), credentialsDigest(), revision.changedBy());
+        var unchanged = revision.withCredentials(credentialsDigest(), revision.changedBy());
         return with(authorizedKeys, hash, unchanged);
     }
 

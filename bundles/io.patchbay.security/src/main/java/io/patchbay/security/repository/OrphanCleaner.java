@@ -42,7 +42,7 @@ final class OrphanCleaner {
      * How long a revocation marker, or that of a user with a time-based generation, is kept. After
      * that, the clock alone gives a namesake a higher generation.
      */
-    private static final Duration MARKER_LIFETIME = Duration.ofDays(30);
+    static final Duration MARKER_LIFETIME = Duration.ofDays(30);
 
     private final StoredRecords stored;
     private final InstantSource clock;

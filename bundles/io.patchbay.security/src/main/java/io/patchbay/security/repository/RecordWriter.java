@@ -103,6 +103,9 @@ record RecordWriter(
                 && facts.get(UserRevision.ID) == null) {
             facts.set(UserRevision.ID, Long.toHexString(lineage.generation()));
         }
+        if (id.map().equals(RecordId.USERS)) {
+            facts.set(UserRevision.NAME_OWNED_SINCE, nameOwnedSince(lineage));
+        }
         // Keys are additions, so that those of a concurrent creation stay valid too.
         Set<String> keys =
                 facts.all().stream()
@@ -113,6 +116,19 @@ record RecordWriter(
                         .map(Fact::name)
                         .collect(Collectors.toCollection(TreeSet::new));
         return facts.toEnvelope(lineage, record(FactHistory.EMPTY, keys, false));
+    }
+
+    /**
+     * A predecessor without a deletion marker was deleted before the marker's lifetime. The first
+     * file user of a name has no time, because it must be the same record on every node.
+     */
+    private long nameOwnedSince(Lineage lineage) {
+        if (lineage.predecessors() > 0) {
+            return clock.millis();
+        }
+        return origin == WriteOrigin.USER
+                ? Math.max(0, clock.millis() - OrphanCleaner.MARKER_LIFETIME.toMillis())
+                : 0;
     }
 
     /**
@@ -133,6 +149,7 @@ record RecordWriter(
         changed.removeIf(name -> Objects.equals(seen.get(name), next.get(name)));
         changed.addAll(reasserted);
         changed.remove(UserRevision.ID);
+        changed.remove(UserRevision.NAME_OWNED_SINCE);
         for (String name : changed) {
             Fact fact = next.get(name);
             if (fact == null) {
