@@ -9,6 +9,7 @@ import io.patchbay.api.intercept.Verdict;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.contracts.PayloadValidator.Violation;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -25,6 +26,9 @@ final class ContractValidator implements MetricSource {
     /** The error for a caller whose callee has violated the contract. */
     static final Uri INVALID_RESULT = Uri.of("bondy.error.invalid_result");
 
+    private static final Selector ALL_REQUESTS =
+            Selector.of(MatchPolicy.PREFIX, "", MessageKind.CALL, MessageKind.PUBLICATION);
+
     private final StoredCatalog catalog;
     private final LongAdder reported = new LongAdder();
     private final LongAdder rejected = new LongAdder();
@@ -36,7 +40,11 @@ final class ContractValidator implements MetricSource {
     /** Returns the selectors of all messages that have to be validated. */
     List<Selector> selectors() {
         var selectors = new ArrayList<Selector>();
-        for (RealmCatalog realm : catalog.all()) {
+        for (Map.Entry<Uri, RealmCatalog> each : catalog.all().entrySet()) {
+            RealmCatalog realm = each.getValue();
+            if (!realm.isComplete()) {
+                selectors.add(ALL_REQUESTS.inRealm(each.getKey()));
+            }
             boolean validatesErrors =
                     realm.entries().stream()
                             .anyMatch(
@@ -76,6 +84,10 @@ final class ContractValidator implements MetricSource {
             return Verdict.accept(); // a contract describes only the final result
         }
         RealmCatalog realm = catalog.of(message.session().realm());
+        if (!realm.isComplete()) {
+            return Verdict.reject(
+                    WampError.UNAVAILABLE, "this node cannot load the contracts of the realm");
+        }
         if (message.kind() == MessageKind.ERROR && isExempt(realm, message.uri())) {
             return Verdict.accept();
         }

@@ -16,6 +16,11 @@ import java.util.Map;
 record InterfaceDocument(String id, Map<String, Object> json, List<CatalogEntry> entries) {
     static final String ENTRIES = "entries";
 
+    /** A valid document has at least one entry. */
+    boolean isLoaded() {
+        return !entries.isEmpty();
+    }
+
     /** Returns the source that each realm stores. */
     Map<Uri, Map<String, Object>> splitByRealm() {
         List<?> sources = Schemas.list(json.get(ENTRIES));

@@ -25,6 +25,7 @@ final class RealmCatalog {
     private final SortedMap<String, InterfaceDocument> documents;
     private final Map<Key, CatalogEntry> byKey = new HashMap<>();
     private final List<CatalogEntry> sorted;
+    private final boolean isComplete;
 
     /** The entries that are not exact, by descending precedence. */
     private final List<CatalogEntry> patterns;
@@ -34,6 +35,7 @@ final class RealmCatalog {
      */
     RealmCatalog(SortedMap<String, InterfaceDocument> documents) {
         this.documents = documents;
+        this.isComplete = documents.values().stream().allMatch(InterfaceDocument::isLoaded);
         for (InterfaceDocument document : documents.values()) {
             document.entries().forEach(entry -> byKey.putIfAbsent(entry.key(), entry));
         }
@@ -65,6 +67,11 @@ final class RealmCatalog {
         return Stream.of(text(entry).split("\\.", -1))
                 .map(component -> component.isEmpty() ? "1" : "0")
                 .collect(Collectors.joining());
+    }
+
+    /** Returns whether all documents were loaded. Otherwise any URI may have a contract. */
+    boolean isComplete() {
+        return isComplete;
     }
 
     Collection<InterfaceDocument> documents() {

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +101,8 @@ final class StoredCatalog implements AutoCloseable {
         return of(realm);
     }
 
-    Collection<RealmCatalog> all() {
-        return realms.values();
+    Map<Uri, RealmCatalog> all() {
+        return Collections.unmodifiableMap(realms);
     }
 
     /** Returns the sources of all documents by ID, each with the entries of all realms. */
@@ -110,7 +110,12 @@ final class StoredCatalog implements AutoCloseable {
         var sources = new TreeMap<String, Map<String, Object>>();
         for (RealmCatalog catalog : new TreeMap<>(realms).values()) {
             for (InterfaceDocument part : catalog.documents()) {
-                sources.merge(part.id(), part.json(), InterfaceDocument::join);
+                // The operator needs the ID of a corrupt document to delete it.
+                Map<String, Object> json =
+                        part.json().isEmpty()
+                                ? Map.of("id", part.id(), InterfaceDocument.ENTRIES, List.of())
+                                : part.json();
+                sources.merge(part.id(), json, InterfaceDocument::join);
             }
         }
         return sources;
@@ -251,12 +256,11 @@ final class StoredCatalog implements AutoCloseable {
             return DocumentReader.read(json, Origin.STORE, compiler);
         } catch (RuntimeException | StackOverflowError e) {
             LOG.error(
-                    "Failed to load stored interface document {} of realm {}: {}; any earlier version stays in effect until it is replaced or deleted",
+                    "Failed to load stored interface document {} of realm {}: {}; this node rejects the calls and publications of the realm until it is replaced or deleted",
                     id,
                     realm,
                     e.getMessage());
-            return new InterfaceDocument(
-                    id, json, previous == null ? List.of() : previous.entries());
+            return new InterfaceDocument(id, json, List.of());
         }
     }
 

@@ -10,7 +10,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.contract.Contract;
 import io.patchbay.api.contract.Contract.Kind;
+import io.patchbay.api.intercept.MessageKind;
+import io.patchbay.api.intercept.Selector;
 import io.patchbay.api.store.RealmDocuments.Change;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -207,19 +210,22 @@ class CatalogTest {
     }
 
     @Test
-    void toleratesNewKeysAndKeepsContractsOfDocumentThatBecomesInvalid() {
+    void toleratesNewKeysAndSelectsWholeRealmOfDocumentThatBecomesInvalid() {
         var newer = document("api", "enforce", TOPIC);
         newer.put("future", true);
         store.commit("", List.of(new Change(A, "api", newer)));
         await().until(() -> node.selectors.size() == 1);
+        assertThat(topic("t")).isNotNull();
 
         var invalid = document("api", "future", TOPIC);
         store.commit("", List.of(new Change(A, "api", invalid)));
         await().until(() -> invalid.equals(node.call("interface.get", "api")));
 
-        assertThat(topic("t")).isNotNull();
+        Selector all =
+                Selector.of(MatchPolicy.PREFIX, "", MessageKind.CALL, MessageKind.PUBLICATION);
+        await().until(() -> List.of(all.inRealm(A)).equals(node.selectors));
         node.call("interface.delete", "api");
-        assertThat(topic("t")).isNull();
+        assertThat(node.selectors).isEmpty();
     }
 
     @Test

@@ -110,6 +110,24 @@ class ValidationTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"{}", "{'id': 'api', 'entries': [{'kind': 'future'}]}"})
+    void rejectsRequestsUntilUnparsableDocumentIsDeleted(String stored) {
+        var store = new MemoryDocuments();
+        store.commit("", List.of(new Change(ContractsFixture.A, "api", json(stored))));
+
+        node.component.setStore(store);
+
+        for (MessageKind kind : List.of(MessageKind.CALL, MessageKind.PUBLICATION)) {
+            assertThat(((Verdict.Reject) send(kind, VALID)).error())
+                    .hasToString("wamp.error.unavailable");
+        }
+        assertThat(node.<Map<String, Object>>call("interface.get", "api"))
+                .containsEntry("id", "api");
+        node.call("interface.delete", "api");
+        assertThat(send(MessageKind.CALL, VALID)).isEqualTo(Verdict.accept());
+    }
+
+    @ParameterizedTest
     @EnumSource
     void reportsViolationWithoutItsValues(MessageKind kind) {
         node.load(document("api", "report", ENTRIES));

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Stores the documents of plug-ins as records of their realm, whose lifetime they share. */
 @Component
@@ -47,7 +48,7 @@ public final class RealmDocumentsService implements RealmDocuments {
 
     @Override
     public Set<Uri> realms(String collection) {
-        return records.ids(RecordId.DOCUMENTS, "").stream()
+        return Stream.concat(records.ids(RecordId.DOCUMENTS, "").stream(), corruptIds())
                 .filter(id -> id.isDocumentOf(collection))
                 .map(RecordId::realm)
                 .collect(Collectors.toSet());
@@ -62,10 +63,18 @@ public final class RealmDocumentsService implements RealmDocuments {
                 prefix,
                 (id, value) -> {
                     String name = id.key().substring(prefix.length());
-                    RecordView.read(id, value, ConfigReader::asMap)
-                            .ifPresent(json -> documents.put(name, json));
+                    documents.put(
+                            name, RecordView.read(id, value, ConfigReader::asMap).orElse(Map.of()));
                 });
+        corruptIds()
+                .map(RecordId::key)
+                .filter(key -> key.startsWith(prefix))
+                .forEach(key -> documents.putIfAbsent(key.substring(prefix.length()), Map.of()));
         return documents;
+    }
+
+    private Stream<RecordId> corruptIds() {
+        return records.corruptIds(RecordId.DOCUMENTS).stream();
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.api.store.RealmDocuments;
 import io.patchbay.api.store.RealmDocuments.Change;
 import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.record.RecordId;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +61,21 @@ class RealmDocumentsTest {
                 .hasMessageContaining("not_found");
         assertThatThrownBy(() -> commit("notes", valid, large)).hasMessageContaining("invalid");
         assertThat(documents.realms("notes")).isEmpty();
+    }
+
+    @Test
+    void returnsUndecodableDocumentAsEmptyUntilItIsRemoved() {
+        RecordId id = RecordId.document(A, "notes", "x");
+        fixture.repository()
+                .store()
+                .commit(List.of(id.put(new byte[] {'{'})))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(documents.realms("notes")).containsExactly(A);
+        assertThat(documents.read("notes", A)).isEqualTo(Map.of("x", Map.of()));
+        commit("notes", new Change(A, "x", null));
+        assertThat(documents.read("notes", A)).isEmpty();
     }
 
     @Test

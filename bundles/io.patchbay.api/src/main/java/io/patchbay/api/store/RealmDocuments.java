@@ -31,8 +31,9 @@ public interface RealmDocuments {
     Set<Uri> realms(String collection);
 
     /**
-     * Returns the documents of a realm, sorted by name. Corrupt ones are logged and omitted. This
-     * decodes them, and must not run on an event loop.
+     * Returns the documents of a realm, sorted by name. One that cannot be decoded is logged and
+     * returned as an empty map, so that the caller can fail closed. This decodes them, and must not
+     * run on an event loop.
      */
     Map<String, Map<String, Object>> read(String collection, Uri realm);
 
