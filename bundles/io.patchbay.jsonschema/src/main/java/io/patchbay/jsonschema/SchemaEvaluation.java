@@ -34,6 +34,9 @@ final class SchemaEvaluation {
     /** The size of a compiled pattern that counts as simple. */
     private static final int INSTRUCTIONS_PER_WEIGHT = 16;
 
+    /** The limit for all patterns together, in characters times the weight of the pattern. */
+    private static final long MAX_MATCH_COST = 1 << 20;
+
     /** The maximum nesting of keywords, which bounds the stack. */
     private static final int MAX_DEPTH = 768;
 
@@ -51,6 +54,7 @@ final class SchemaEvaluation {
     private final boolean cachesReferences;
     private final Map<Reference, Result> referenceResults = new HashMap<>();
     private long remainingSteps = BASE_STEPS;
+    private long matchCost;
     private int depth;
     private int messageCount;
 
@@ -140,8 +144,15 @@ final class SchemaEvaluation {
     void spendOnMatch(Pattern pattern, String text, JsonNode node) {
         // Without an anchor, every character starts an attempt, and all of them may stay alive.
         boolean isAnchored = pattern.pattern().startsWith("^");
-        long weight = isAnchored ? 1 : 1 + pattern.programSize() / INSTRUCTIONS_PER_WEIGHT;
-        spend(1 + weight * text.length() / 2, node);
+        long weight = 1L + pattern.programSize() / INSTRUCTIONS_PER_WEIGHT;
+        spend(1 + (isAnchored ? 1 : weight) * text.length() / 2, node);
+        // Only a loop matches text that is longer than the program, and it can start attempts too.
+        boolean isSingleAttempt = isAnchored && text.length() <= pattern.programSize();
+        matchCost += (isSingleAttempt ? 1 : weight) * text.length();
+        if (matchCost > MAX_MATCH_COST) {
+            throw new ValidationAbortedException(
+                    node.getJsonPointer(), "Value has too much text to match against patterns");
+        }
     }
 
     private void spend(long steps, JsonNode node) {

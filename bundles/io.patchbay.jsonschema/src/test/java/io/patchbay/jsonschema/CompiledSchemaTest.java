@@ -225,6 +225,23 @@ class CompiledSchemaTest {
     }
 
     @Test
+    void limitsTextThatPatternsMatchRegardlessOfSizeOfValue() throws Exception {
+        String tooLong = "Value has too much text to match against patterns";
+        String text = "a".repeat(1_000_000);
+
+        assertThat(details("{'pattern': '^a+$'}", text)).isEmpty();
+        assertThat(details("{'pattern': '^a+$'}", text.repeat(7))).containsExactly(tooLong);
+        assertThat(details("{'items': {'pattern': '^a+$'}}", List.of(text, text)))
+                .containsExactly(tooLong);
+        assertThat(details("{'pattern': '^.*[a-z]{1000}!'}", text)).containsExactly(tooLong);
+        assertThat(
+                        details(
+                                "{'items': {'pattern': '^.{1,500}$'}}",
+                                Collections.nCopies(500, "a".repeat(400))))
+                .isEmpty();
+    }
+
+    @Test
     void chargesViolationsToMemoryBudget() throws Exception {
         var strict = new CompiledSchema(json("{'items': {'allOf': [{'const': 1}, {'const': 2}]}}"));
         var lenient = new CompiledSchema(json("{'items': {'type': 'integer', 'title': 'Count'}}"));
