@@ -80,10 +80,12 @@ final class Deployer {
     private final BundleResolver resolver;
     private final BundleRunner runner;
     private final ComponentInspector inspector;
+    private final PluginSettings pluginSettings;
     private final DeploymentLog log;
     private final Supplier<Duration> timeout;
     private final PluginRequirements requirements;
     private final ProblemReporter problems = new ProblemReporter();
+    private final ProblemReporter pluginProblems = new ProblemReporter();
     private final Semaphore wakeUp = new Semaphore(0);
 
     private final Map<String, InstalledBundle> running = new TreeMap<>();
@@ -113,6 +115,7 @@ final class Deployer {
             Path home,
             Path base,
             ComponentInspector inspector,
+            PluginSettings pluginSettings,
             DeploymentLog log,
             Supplier<Duration> timeout)
             throws IOException {
@@ -123,6 +126,7 @@ final class Deployer {
         this.resolver = new BundleResolver(context);
         this.runner = new BundleRunner(context, resolver);
         this.inspector = inspector;
+        this.pluginSettings = pluginSettings;
         this.log = log;
         this.timeout = timeout;
         this.requirements = new PluginRequirements(context);
@@ -215,8 +219,28 @@ final class Deployer {
                 misconfigured.add(installed.jar().name());
                 repository.retryRejected();
                 wakeUp.release();
+            } else if (isPlugin(installed)) {
+                wakeUp.release(); // to validate its settings
             }
         }
+    }
+
+    private boolean isPlugin(InstalledBundle installed) {
+        return catalog.startLevel(installed.jar().name()).isEmpty();
+    }
+
+    /** Reports the invalid files of plug-ins that still run with their previous settings. */
+    private void checkPluginSettings() {
+        List<Bundle> plugins;
+        synchronized (this) {
+            plugins =
+                    running.values().stream()
+                            .filter(this::isPlugin)
+                            .map(InstalledBundle::bundle)
+                            .filter(bundle -> !inspector.isMisconfigured(bundle))
+                            .toList();
+        }
+        pluginProblems.replaceAll(ProblemKind.CONFIG_REJECTED, pluginSettings.findErrors(plugins));
     }
 
     private void loadFeatures() {
@@ -241,6 +265,7 @@ final class Deployer {
                 if (isStopping) {
                     return;
                 }
+                checkPluginSettings();
                 reconcile();
                 List<BundleStatus> status = status();
                 BundleStatus.report(status, problems);
@@ -570,6 +595,7 @@ final class Deployer {
     void stop() throws InterruptedException {
         isStopping = true;
         problems.close();
+        pluginProblems.close();
         wakeUp.release();
         List<InstalledBundle> bundles;
         synchronized (this) {

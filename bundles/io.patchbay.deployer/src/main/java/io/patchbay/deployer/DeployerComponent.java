@@ -82,6 +82,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                         home,
                         base,
                         new ComponentInspector(components),
+                        new PluginSettings(context, configurations, base),
                         log,
                         this::timeout);
         deployer.setRequiredPlugins(settings.get().requiredPlugins());

@@ -228,6 +228,41 @@ class DeploymentIT {
     }
 
     @Test
+    void keepsPluginThatDoesNotReportItsInvalidConfiguration() throws Exception {
+        Path file = router.etc(name + ".cfg");
+        install(withSettings("1"));
+        Files.writeString(file, "bogus = 1\n");
+        eventually().until(() -> router.get("/metrics").body().contains(name + ".cfg"));
+
+        write(name, withSettings("2"));
+
+        router.awaitLog("Rejected bundle " + name, "bogus");
+        assertThat(runningVersions()).containsExactly("1.0.0");
+        Files.writeString(file, "size = $[env:ACME_SIZE;default=2]\n");
+        awaitRunning("2.0.0");
+    }
+
+    /** Returns a bundle that declares a settings record. */
+    private byte[] withSettings(String version) throws IOException {
+        return build(
+                Map.of(
+                        "Bundle-Version",
+                        version,
+                        "Behavior",
+                        "work",
+                        "Bundle-Activator",
+                        PLUGIN,
+                        "Service-Component",
+                        "component.xml",
+                        "Import-Package",
+                        IMPORTS + ",io.patchbay.api.config",
+                        "Provide-Capability",
+                        "patchbay.settings;patchbay.settings=%s;record=\"%s$Settings\""
+                                .formatted(name, PLUGIN)),
+                "");
+    }
+
+    @Test
     void stopsSlowUpdateBeforeRestoringPreviousVersion() throws Exception {
         install(jar("1", "work"));
 
@@ -620,7 +655,6 @@ class DeploymentIT {
                         ACCESS)
                 .forEach(manifest.getMainAttributes()::putValue);
         headers.forEach(manifest.getMainAttributes()::putValue);
-        String classFile = PLUGIN.replace('.', '/') + ".class";
         String descriptor =
                 """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="%s">
@@ -630,10 +664,14 @@ class DeploymentIT {
                 </scr:component>
                 """;
         var bytes = new ByteArrayOutputStream();
-        try (var jar = new JarOutputStream(bytes, manifest);
-                var content = ScriptedPlugin.class.getResourceAsStream("/" + classFile)) {
-            jar.putNextEntry(new JarEntry(classFile));
-            content.transferTo(jar);
+        try (var jar = new JarOutputStream(bytes, manifest)) {
+            for (String type : List.of(PLUGIN, PLUGIN + "$Settings")) {
+                String classFile = type.replace('.', '/') + ".class";
+                jar.putNextEntry(new JarEntry(classFile));
+                try (var content = ScriptedPlugin.class.getResourceAsStream("/" + classFile)) {
+                    content.transferTo(jar);
+                }
+            }
             jar.putNextEntry(new JarEntry("component.xml"));
             jar.write(descriptor.formatted(name, PLUGIN, reference).getBytes(UTF_8));
         }

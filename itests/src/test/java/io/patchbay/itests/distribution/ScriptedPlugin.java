@@ -2,6 +2,7 @@ package io.patchbay.itests.distribution;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
+import io.patchbay.api.config.Setting;
 import io.patchbay.api.metrics.MetricSource;
 
 import org.osgi.framework.BundleActivator;
@@ -10,9 +11,9 @@ import org.osgi.framework.BundleContext;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The only class of the bundles that {@link DeploymentIT} builds. It serves as their activator or
- * as their component, misbehaves as the manifest header {@code Behavior} says, and reports its
- * bundle's version as a metric.
+ * The only top-level class of the bundles that {@link DeploymentIT} builds. It serves as their
+ * activator or as their component, misbehaves as the manifest header {@code Behavior} says, and
+ * reports its bundle's version as a metric.
  */
 public final class ScriptedPlugin implements BundleActivator, MetricSource {
     private String name;
@@ -23,6 +24,9 @@ public final class ScriptedPlugin implements BundleActivator, MetricSource {
      * The service of a hanging bundle stays registered, but the bundle does not count as running.
      */
     private volatile boolean isHanging;
+
+    /** Declared in the manifest of some bundles, and never read by this class. */
+    public record Settings(@Setting(key = "size", byDefault = "1") int size) {}
 
     @Override
     public void start(BundleContext context) {
