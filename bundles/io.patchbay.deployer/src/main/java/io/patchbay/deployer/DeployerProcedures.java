@@ -203,7 +203,15 @@ record DeployerProcedures(
 
     private Object remove(ManagementCall call) throws IOException, InterruptedException {
         String name = call.stringArg("name");
-        find(name);
+        String method = "AuthMethod:" + call.caller().identity().authmethod();
+        boolean providesLogin =
+                find(name).stream().anyMatch(jar -> jar.provides().contains(method));
+        if (providesLogin && deployer.catalog().startLevel(name).isEmpty()) {
+            throw exception(
+                    INVALID_VALUE,
+                    "bundle %s provides your authentication method; log in with another one to remove it"
+                            .formatted(name));
+        }
         if (!deployer.edit((repository, features) -> repository.remove(name))) {
             throw exception(
                     INVALID_VALUE,
@@ -261,7 +269,7 @@ record DeployerProcedures(
             throw exception(NOT_FOUND, "no such feature: '" + name + "'");
         }
         if (!enabled && !call.booleanKwarg(FORCE)) {
-            rejectLockout(name);
+            rejectLockout(name, call.caller().identity().authmethod());
         }
         var changed = deployer.edit((repository, features) -> features.set(name, enabled));
         applyFile(
@@ -270,11 +278,12 @@ record DeployerProcedures(
         return Map.of(enabled ? "installed" : "uninstalled", List.copyOf(changed));
     }
 
-    private void rejectLockout(String feature) throws IOException {
-        if (deployer.edit((repository, features) -> features.isNeededForManagement(feature))) {
+    private void rejectLockout(String feature, String authmethod) throws IOException {
+        if (deployer.edit(
+                (repository, features) -> features.isNeededForManagement(feature, authmethod))) {
             throw exception(
                     INVALID_VALUE,
-                    "without feature %s, the command line and the console stop working until you edit etc/%s; set 'force' to uninstall it anyway"
+                    "without feature %s, administrators may be locked out until you edit etc/%s; set 'force' to uninstall it anyway"
                             .formatted(feature, FeatureSelection.FILE_NAME),
                     FORCE);
         }

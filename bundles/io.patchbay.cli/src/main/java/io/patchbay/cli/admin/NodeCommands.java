@@ -191,7 +191,7 @@ public final class NodeCommands {
                                 "force",
                                 Option.flag(
                                         "--force",
-                                        "Proceed even if the admin API needs the feature."))
+                                        "Proceed even if administrators may be locked out."))
                         .confirm("Uninstall feature {feature}?")
                         .renderer(featureChanges("uninstalled")));
     }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,10 @@ public final class FeatureSelection {
     private static final String CORE = "core";
     private static final String DEFAULTS = "defaults";
     private static final Set<String> MANAGEMENT = Set.of("admin-api", "management");
+
+    /** The features with which the users of a management interface log in. */
+    private static final Map<String, List<String>> LOGIN_METHODS =
+            Map.of("admin-api", List.of("auth-password"), "console", List.of("auth-ticket"));
 
     private final FeatureCatalog catalog;
     private final Path file;
@@ -90,10 +95,19 @@ public final class FeatureSelection {
         }
     }
 
-    /** Returns whether disabling a feature would uninstall an interface that could restore it. */
-    public boolean isNeededForManagement(String feature) {
-        List<String> interfaces = read().stream().filter(MANAGEMENT::contains).toList();
-        return catalog.withDependencies(interfaces).contains(feature);
+    /**
+     * Returns whether disabling a feature would uninstall an interface that could restore it, or a
+     * method with which administrators log in.
+     *
+     * @param authmethod the authentication method of the administrator that requests the change
+     */
+    public boolean isNeededForManagement(String feature, String authmethod) {
+        Set<String> installed = read();
+        var needed = new HashSet<>(MANAGEMENT);
+        needed.add("auth-" + authmethod.replaceFirst("^wamp-", ""));
+        installed.forEach(name -> needed.addAll(LOGIN_METHODS.getOrDefault(name, List.of())));
+        needed.retainAll(installed);
+        return catalog.withDependencies(needed).contains(feature);
     }
 
     /**

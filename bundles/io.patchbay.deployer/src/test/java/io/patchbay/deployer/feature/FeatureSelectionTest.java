@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 class FeatureSelectionTest {
     @TempDir private Path home;
@@ -95,14 +96,27 @@ class FeatureSelectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', admin-api management http", "admin-api = false, management"})
-    void findsFeaturesThatManagementNeeds(String lines, String expected) throws IOException {
+    @CsvSource({
+        "'', local-token, admin-api management http auth-password",
+        "console = true, password, admin-api management http auth-password auth-ticket",
+        "admin-api = false, local-token, management",
+        "admin-api = false, wamp-scram, management auth-scram",
+        "admin-api = false, cookie, management auth-cookie auth-ticket"
+    })
+    void findsFeaturesThatManagementNeeds(String lines, String authmethod, String expected)
+            throws IOException {
+        for (String method : List.of("password", "ticket", "scram")) {
+            feature("auth-" + method, "'default': true, 'bundles': []");
+        }
+        feature("auth-cookie", "'default': true, 'requires': ['auth-ticket'], 'bundles': []");
+        feature("console", "'requires': ['admin-api'], 'bundles': []");
         feature("http", "'bundles': []");
         feature("management", "'default': true, 'bundles': []");
         feature("admin-api", "'default': true, 'requires': ['http', 'management'], 'bundles': []");
 
+        FeatureSelection selection = selection(lines);
         assertThat(new FeatureCatalog(home).selectable())
-                .filteredOn(selection(lines)::isNeededForManagement)
+                .filteredOn(feature -> selection.isNeededForManagement(feature, authmethod))
                 .containsExactlyInAnyOrder(expected.split(" "));
     }
 
