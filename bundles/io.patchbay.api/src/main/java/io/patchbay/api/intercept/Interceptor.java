@@ -42,7 +42,7 @@ public interface Interceptor {
         return 0;
     }
 
-    /** Returns the constant name for traces and explanations, which is unique in its bundle. */
+    /** Returns the constant name for traces and explanations. */
     default String name() {
         return getClass().getSimpleName();
     }

@@ -66,6 +66,19 @@ public final class InterceptorRegistry {
             this.bundle = bundle;
         }
 
+        /**
+         * A first selection replaces that of the missing interceptor with the same name. If several
+         * have that name, they stay missing until all interceptors of the bundle are active.
+         */
+        void activate(Interceptor interceptor, Entry entry) {
+            boolean isFirstSelection = active.put(interceptor, entry) == null;
+            List<Entry> sameName =
+                    missing.stream().filter(old -> old.name.equals(entry.name)).toList();
+            if (isFirstSelection && sameName.size() == 1) {
+                missing.removeAll(sameName);
+            }
+        }
+
         int expectedCount() {
             return requirements.stream()
                     .mapToInt(RequiredPlugin::count)
@@ -127,8 +140,7 @@ public final class InterceptorRegistry {
                 entry.bundle,
                 provider -> {
                     if (provider.bound.contains(guarded)) {
-                        provider.active.put(guarded, entry);
-                        provider.missing.removeIf(previous -> previous.name.equals(entry.name));
+                        provider.activate(guarded, entry);
                     }
                 });
     }

@@ -158,6 +158,29 @@ class InterceptorRegistryTest {
     }
 
     @Test
+    void leavesNoGapWhileInterceptorsWithSameNameAreReplaced() {
+        Interceptor first = selecting("late", 0, "a.");
+        registry.add(first, "acme");
+        registry.add(late, "acme");
+        List<Selector> selection = List.of(Selector.of(MatchPolicy.PREFIX, "b.", CALL));
+        scopes.getFirst().select(selection);
+        registry.require(DEPLOYING);
+        registry.startServing();
+
+        registry.remove(first);
+        scopes.getFirst().select(selection);
+        assertThat(chain(CALL, "a.x")).containsExactly("acme/late (missing)");
+        registry.remove(late);
+        registry.add(selecting("late", 0, "a."), "acme");
+        assertThat(chain(CALL, "b.x")).containsExactly("acme/late (missing)");
+
+        registry.add(selecting("late", 0, "b."), "acme");
+        change(DEPLOYING, DEPLOYED);
+        assertThat(chain(CALL, "a.x")).containsExactly("acme/late");
+        assertThat(chain(CALL, "b.x")).containsExactly("acme/late");
+    }
+
+    @Test
     void stoppedInterceptorRejectsItsSelectionAndMakesNodeUnready() {
         Interceptor interceptor = selecting("check", 0, "a.");
         registry.add(interceptor, "acme");
