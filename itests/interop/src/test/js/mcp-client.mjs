@@ -46,6 +46,11 @@ const scenarios = {
         assert.equal(invalid.isError, true);
         assert.match(invalid.content[0].text, /^wamp.error.invalid_argument.*\/kwargs\/discount/);
 
+        // DiscountInterceptor replaces or rejects these calls.
+        const withCoupon = coupon => client.callTool({ name: 'shop.total', arguments: { '@args': [52], coupon } });
+        assert.deepEqual((await withCoupon('ann')).structuredContent, { '@args': [42] });
+        assert.match((await withCoupon('bob')).content[0].text, /^shop.error.coupon/);
+
         const abort = new AbortController();
         const onprogress = ({ message }) => abort.abort(message);
         await assert.rejects(client.callTool({ name: 'shop.audit' }, undefined, { signal: abort.signal, onprogress }), /started/);

@@ -57,6 +57,7 @@ class McpIT {
                 user.sessions.max = 100
                 """
                         .formatted(origin));
+        ROUTER.withPlugin(DiscountInterceptor.writeBundle(folder.resolve("discount.jar")));
         ROUTER.run("contract", "load", RESOURCES.resolve("contracts.json").toString());
 
         Path log = folder.resolve("callee.log");
@@ -70,6 +71,8 @@ class McpIT {
                         .start();
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(log).content().contains("ready"));
         await().atMost(TIMEOUT).until(() -> status("/mcp") == 401);
+        await().atMost(TIMEOUT)
+                .until(() -> ROUTER.log().contains("Installed bundle acme.discount"));
     }
 
     @AfterAll
