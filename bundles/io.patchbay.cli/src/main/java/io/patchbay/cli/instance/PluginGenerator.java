@@ -115,6 +115,21 @@ public final class PluginGenerator {
                         "PluginName", className,
                         "PATCHBAY_HOME_PATH", homePath,
                         "PATCHBAY_HOME_URL", homeUrl);
+        Files.createDirectory(project);
+        try {
+            copyTemplates(kind, home, project, packageName, values);
+        } catch (IOException | RuntimeException e) {
+            // A partial project would make the next attempt fail.
+            try (Stream<Path> files = Files.walk(project)) {
+                files.toList().reversed().forEach(file -> file.toFile().delete());
+            }
+            throw e;
+        }
+    }
+
+    private static void copyTemplates(
+            String kind, Path home, Path project, String packageName, Map<String, String> values)
+            throws IOException {
         for (String template : List.of("common", kind)) {
             Path root = home.resolve("sdk/templates").resolve(template);
             try (Stream<Path> files = Files.walk(root)) {

@@ -88,6 +88,17 @@ class PluginGeneratorTest {
     }
 
     @Test
+    void removesProjectIfTemplateIsMissing(@TempDir Path home) throws IOException {
+        Path common = Files.createDirectories(home.resolve("sdk/templates/common/src"));
+        Files.writeString(common.resolve("file"), "");
+
+        assertThatThrownBy(() -> PluginGenerator.generate("auth", "keys", home, directory))
+                .isInstanceOf(IOException.class);
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
     void leavesExistingDirectoryUnchanged() throws IOException {
         Path existing = Files.createDirectory(directory.resolve("nats"));
 
