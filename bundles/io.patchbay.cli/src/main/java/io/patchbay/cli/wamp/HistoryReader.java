@@ -1,10 +1,13 @@
 package io.patchbay.cli.wamp;
 
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Prints the events of {@code wamp.history.read}, for a {@code subscribe} that resumes. */
+/**
+ * Prints the events of {@code wamp.history.read}, for a {@code subscribe} that resumes. It
+ * reconnects when the session is lost.
+ */
 final class HistoryReader {
     static final String PROCEDURE = "wamp.history.read";
     static final Option FROM =
@@ -32,15 +38,19 @@ final class HistoryReader {
                     "Continue the user's durable subscription. With --from earliest or latest, create it if it does not exist.");
 
     private static final Set<String> STARTS = Set.of("earliest", "latest");
+    private static final Set<Uri> TEMPORARY_ERRORS =
+            Set.of(WampError.UNAVAILABLE, WampError.SYSTEM_SHUTDOWN);
     private static final int PAGE_SIZE = 1000;
     private static final long MAX_WAIT_MILLIS = 30_000;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final Invocation invocation;
     private final Terminal terminal;
-    private final WampSession session;
     private final String topic;
     private final Map<String, Object> keywords = new HashMap<>();
+
+    private WampSession session;
+    private boolean isSessionLost;
 
     /** The position after the printed events. The shutdown hook reads it. */
     private volatile @Nullable String position;
@@ -74,6 +84,7 @@ final class HistoryReader {
         } finally {
             Runtime.getRuntime().removeShutdownHook(onInterrupt);
             printPosition();
+            session.close();
         }
     }
 
@@ -111,15 +122,39 @@ final class HistoryReader {
         var arguments = new Arguments(List.of(topic), keywords);
         while (true) {
             try {
+                reconnectIfLost();
                 return session.call(PROCEDURE, Map.of(), arguments, none -> {}).args().getFirst();
             } catch (WampErrorException e) {
-                if (!e.uri().equals(WampError.UNAVAILABLE.toString())) {
+                if (!TEMPORARY_ERRORS.contains(Uri.of(e.uri()))) {
                     throw e;
                 }
-                terminal.info(e.getMessage() + "; retrying");
-                Thread.sleep(RETRY_DELAY);
+                isSessionLost |= session.hasEnded();
+                pause(e);
+            } catch (CommandException e) {
+                if (e.exitCode() != ExitCode.UNREACHABLE) {
+                    throw e;
+                }
+                isSessionLost = true;
+                pause(e);
+            } catch (IOException e) {
+                isSessionLost = true;
+                pause(e);
             }
         }
+    }
+
+    private void reconnectIfLost() throws IOException, InterruptedException {
+        if (isSessionLost) {
+            session.close();
+            session = session.reopen();
+            isSessionLost = false;
+            terminal.info("Reconnected");
+        }
+    }
+
+    private void pause(Exception cause) throws InterruptedException {
+        terminal.info(cause.getMessage() + "; retrying");
+        Thread.sleep(RETRY_DELAY);
     }
 
     /** Prints a page and returns its size. Only the end of a page has a position. */

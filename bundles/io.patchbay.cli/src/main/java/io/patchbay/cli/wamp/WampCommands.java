@@ -105,7 +105,7 @@ public final class WampCommands {
         return command(
                 Command.of("subscribe", "Print the events of a topic.")
                         .details(
-                                "With --from or --durable, the topic needs a history rule. The command then prints every event or fails with wamp.error.history_gap; see docs/guides/resuming.md.")
+                                "With --from or --durable, the topic needs a history rule. The command then reconnects by itself, and prints every event or fails with wamp.error.history_gap; see docs/guides/resuming.md.")
                         .example(
                                 "com.example. --match prefix",
                                 "com.example.news --count 1 --json --url wss://router.example.com/ws",
@@ -166,7 +166,7 @@ public final class WampCommands {
     private static CommandException explain(
             WampErrorException error, Invocation invocation, Connection connection, String action) {
         return switch (error.uri()) {
-            case "wamp.error.authorization_failed" ->
+            case "wamp.error.authorization_failed", "wamp.error.authentication_failed" ->
                     new CommandException(
                             ExitCode.DENIED,
                             error.getMessage(),

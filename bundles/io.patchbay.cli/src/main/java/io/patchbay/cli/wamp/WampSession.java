@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -69,6 +70,9 @@ public final class WampSession implements AutoCloseable {
                                     "publisher_identification",
                                     "subscription_revocation"));
 
+    private record Target(URI url, Optional<SSLContext> tls, String realm) {}
+
+    private final Target target;
     private final WampTransport transport;
     private final Duration timeout;
     private final Credentials credentials;
@@ -79,6 +83,7 @@ public final class WampSession implements AutoCloseable {
     /** Guarded by its own lock. */
     private final MessageCodec encoder = new CodecCache().of(JSON);
 
+    private final AtomicBoolean isClosed = new AtomicBoolean();
     private final Semaphore invocationPermits = new Semaphore(MAX_INVOCATIONS);
     private final CompletableFuture<Message> welcome = new CompletableFuture<>();
 
@@ -95,7 +100,9 @@ public final class WampSession implements AutoCloseable {
                 throws IOException, InterruptedException;
     }
 
-    private WampSession(WampTransport transport, Credentials credentials, Duration timeout) {
+    private WampSession(
+            Target target, WampTransport transport, Credentials credentials, Duration timeout) {
+        this.target = target;
         this.transport = transport;
         this.credentials = credentials;
         this.timeout = timeout;
@@ -117,7 +124,12 @@ public final class WampSession implements AutoCloseable {
             Credentials credentials,
             Duration timeout)
             throws IOException, InterruptedException {
-        var session = new WampSession(WampTransport.connect(url, tls), credentials, timeout);
+        var session =
+                new WampSession(
+                        new Target(url, tls, realm),
+                        WampTransport.connect(url, tls),
+                        credentials,
+                        timeout);
         var details = new HashMap<>(credentials.hello());
         details.put("roles", ROLES);
         details.put("x_close_reason", true); // RawSocket has no close frame that could tell it
@@ -133,6 +145,15 @@ public final class WampSession implements AutoCloseable {
             session.transport.close();
             throw e;
         }
+    }
+
+    boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Opens another session with the same router, realm and credentials. */
+    WampSession reopen() throws IOException, InterruptedException {
+        return open(target.url, target.tls, target.realm, credentials, timeout);
     }
 
     private final class Handshake implements WampClient.SessionHandler {
@@ -369,6 +390,9 @@ public final class WampSession implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
+        if (isClosed.getAndSet(true)) {
+            return;
+        }
         try (transport) {
             if (!ended.isDone()) {
                 runLocked(() -> client.leave(Uri.of("wamp.close.normal")));
