@@ -1,5 +1,7 @@
 package io.patchbay.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.channel.Channel;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
@@ -49,13 +51,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -102,7 +104,17 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 LiveSettings.baseDirectory(bundle),
                 properties,
                 memberName(bundle),
+                bootId(bundle),
                 () -> stopFramework(bundle));
+    }
+
+    /**
+     * The ID survives an update of this bundle, as the sessions do. Otherwise the other nodes would
+     * take the update for a restart, and publish the testaments of those sessions.
+     */
+    private static long bootId(BundleContext bundle) {
+        String framework = bundle.getProperty(Constants.FRAMEWORK_UUID);
+        return UUID.nameUUIDFromBytes(framework.getBytes(UTF_8)).getMostSignificantBits() >>> 1;
     }
 
     /** The name is needed before Declarative Services binds the identity. */
@@ -131,11 +143,11 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
             Path base,
             Map<String, Object> properties,
             Optional<String> memberName,
+            long bootId,
             Runnable shutdownAction) {
         this.shutdownAction = shutdownAction;
         this.base = base;
         this.configuredName = nodeName(properties);
-        long bootId = new SecureRandom().nextLong(Long.MAX_VALUE);
         this.self = new Node(memberName.orElse(configuredName), bootId);
         if (!self.name().equals(configuredName)) {
             LOG.warn(

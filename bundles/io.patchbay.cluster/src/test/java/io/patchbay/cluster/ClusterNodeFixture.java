@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.DoubleAdder;
 
@@ -56,6 +57,7 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
                         base.resolve(name),
                         properties,
                         memberName,
+                        ThreadLocalRandom.current().nextLong(Long.MAX_VALUE),
                         () -> shutdownRequested.set(true));
         cluster.addIdentity(this);
     }

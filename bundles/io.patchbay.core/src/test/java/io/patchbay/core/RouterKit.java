@@ -255,7 +255,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         channels = opened;
     }
 
-    /** Chooses a new boot ID, as an update of the cluster bundle does. */
+    /** Chooses a new boot ID, so that the other nodes take this one for a new process. */
     public void changeBootId() {
         node = new Node(node.name(), node.bootId() + 1);
     }

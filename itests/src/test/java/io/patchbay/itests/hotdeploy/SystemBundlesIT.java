@@ -16,6 +16,7 @@ import io.patchbay.itests.client.Wamp;
 import io.patchbay.itests.client.WebSocketClientConnection;
 import io.patchbay.itests.distribution.RouterProcess;
 import io.patchbay.itests.distribution.WebhookServer;
+import io.patchbay.json.Json;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +46,7 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -162,6 +164,7 @@ class SystemBundlesIT {
                         .POST(HttpRequest.BodyPublishers.ofString(CONTRACTS))
                         .build();
         assertThat(HTTP.send(loadContracts, BodyHandlers.discarding()).statusCode()).isEqualTo(204);
+        String bootId = bootId();
         try (var load = startLoad();
                 var traffic = startTraffic()) {
             for (String bundle :
@@ -183,6 +186,7 @@ class SystemBundlesIT {
             assertThat(traffic.disconnects()).isZero();
             assertUnaffected(load);
         }
+        assertThat(bootId()).as("a new ID makes other nodes publish testaments").isEqualTo(bootId);
         deploy("update", "contracts");
         awaitReady();
         try (Caller caller = join("bob")) {
@@ -386,6 +390,11 @@ class SystemBundlesIT {
 
     private HttpRequest.Builder request(String listener, String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + number(listener) + path));
+    }
+
+    private String bootId() throws Exception {
+        byte[] info = HTTP.send(admin("/cluster").build(), BodyHandlers.ofByteArray()).body();
+        return (String) Objects.requireNonNull(Caller.dict(Json.read(info)).get("boot_id"));
     }
 
     private HttpRequest.Builder admin(String path) {

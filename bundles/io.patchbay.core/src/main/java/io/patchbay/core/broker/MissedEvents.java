@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Counts the events of one realm that other nodes have missed. The subscriptions of a disconnected
  * node are kept here, apart from the routes, so that the count covers the whole outage. Nodes are
- * identified by name, because an update of the cluster bundle changes the boot ID while the
- * subscribers stay. Thread-safe.
+ * identified by name, because a node that has restarted may have new subscribers by the time that
+ * it connects. Thread-safe.
  */
 public final class MissedEvents {
     /** The topic of the meta event that tells subscribers that they may have missed events. */
