@@ -2,6 +2,7 @@ package io.patchbay.core.cluster;
 
 import static io.patchbay.core.meta.SurrogateSession.NODE_IDENTITY;
 
+import io.patchbay.core.broker.Broker;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
@@ -83,6 +84,10 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
                 || session.queue().offer(Kind.FORWARDED_EVENT, bytes, publisher).isRefused()
                 || !channel.writer.send(
                         FrameType.EVENT, realm.clusterName(), publisher.id(), event)) {
+            PeerChannel control = channel.peerNode.channel(0);
+            if (control != null && Broker.toRetainOnly(event) != null) {
+                control.retainedEvents.onDropped(realm);
+            }
             channel.peerNode.onEventDropped(channel.counters(), realm);
             realm.policy().monitor().onDropped();
             RequestTrace.ofForwarded(realm.policy(), event)

@@ -94,6 +94,10 @@ public final class PeerNodes implements ClusterPeerView {
         drop(peer);
         if (peer.wasCutOff()) {
             rememberCutOff(peer.node());
+            // Its last retained events may have reached only some of the other nodes.
+            for (RouteAdvertiser advertiser : advertisers) {
+                realms.get().all().forEach(advertiser::scheduleRetainedDigest);
+            }
         }
         if (peer.wasReady()) {
             realms.get()

@@ -11,12 +11,14 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Exchanges the retained events that this node and one peer have missed while they were not
- * connected. Confined to the control channel's event loop unless noted otherwise.
+ * connected, that an overloaded channel has dropped, or that a failed node has sent to only one of
+ * them. Confined to the control channel's event loop unless noted otherwise.
  *
  * <p>Each node announces a digest per realm. If it differs, the other node pages through the
  * versions of the events and fetches those that it lacks. It does so with one peer at a time, so
@@ -33,6 +35,12 @@ final class RetainedEventExchange {
 
     /** This node's unfinished fetches. Completing a future gives the next peer its turn. */
     private final Map<Uri, CompletableFuture<Void>> fetches = new ConcurrentHashMap<>();
+
+    /** The digests that arrived during a fetch, which may have passed the changed topics. */
+    private final Map<Uri, Long> deferredDigests = new HashMap<>();
+
+    /** The realms with a retained event that was not sent to the peer. Any thread adds to them. */
+    private final Set<Realm> realmsWithDrops = ConcurrentHashMap.newKeySet();
 
     /** The topics that have yet to be offered to the peer. */
     private final Map<Uri, Iterator<Uri>> offers = new HashMap<>();
@@ -54,10 +62,26 @@ final class RetainedEventExchange {
         }
     }
 
+    /** Records that a retained event was not sent to the peer. Thread-safe. */
+    void onDropped(Realm realm) {
+        realmsWithDrops.add(realm);
+    }
+
+    /** Lets the peer fetch the retained events that were dropped. */
+    void announceDrops() {
+        for (Realm realm : realmsWithDrops) {
+            realmsWithDrops.remove(realm);
+            announce(realm);
+        }
+    }
+
     void onDigest(Realm realm, long digest) {
         Uri name = realm.clusterName();
-        var turn = new CompletableFuture<Void>();
-        if (digest != realm.broker().retainedDigest() && fetches.putIfAbsent(name, turn) == null) {
+        if (fetches.containsKey(name)) {
+            deferredDigests.put(name, digest);
+        } else if (digest != realm.broker().retainedDigest()) {
+            var turn = new CompletableFuture<Void>();
+            fetches.put(name, turn);
             channel.protocol.afterEarlierFetches(
                     name, turn, () -> channel.loop().execute(() -> startFetch(name, digest)));
         }
@@ -92,6 +116,11 @@ final class RetainedEventExchange {
         CompletableFuture<Void> turn = fetches.remove(name);
         if (turn != null) {
             turn.complete(null);
+        }
+        Long digest = deferredDigests.remove(name);
+        Realm realm = channel.protocol.realm(name);
+        if (digest != null && realm != null) {
+            onDigest(realm, digest);
         }
     }
 

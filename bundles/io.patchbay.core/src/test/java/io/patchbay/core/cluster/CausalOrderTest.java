@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -93,6 +94,41 @@ class CausalOrderTest {
         for (int node = 0; node < 3; node++) {
             assertThat(nodes.get(node).realm().broker().retainedCount()).isOne();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodesAgreeAfterOverloadedChannelHasDroppedChange(boolean clears) {
+        publish(0, TOPIC, RETAIN, "stale");
+        nodes.client(1).subscribe("com.example.load");
+        RouterKit sender = nodes.get(0);
+        sender.channelBytes(20_000);
+        sender.burstBytes(0);
+        sender.channels().forEach(channel -> channel.other().freeze());
+        TestClient publisher = nodes.client(0);
+        for (int i = 0; i < 100; i++) {
+            publisher.publish("com.example.load", "x".repeat(1000));
+        }
+        publisher.publish(TOPIC, clears ? CLEAR : RETAIN, Payload.of("y".repeat(1000)));
+        sender.advance(Duration.ofMillis(251));
+
+        sender.channels().stream().map(InMemoryChannel::other).forEach(InMemoryChannel::unfreeze);
+        sender.advance(Duration.ofSeconds(5));
+
+        assertRetainedEverywhere(clears ? new Object[0] : new Object[] {"y".repeat(1000)});
+    }
+
+    @Test
+    void nodesAgreeAfterCrashOfNodeWhoseChangeReachedOnlyOne() {
+        publish(0, TOPIC, RETAIN, "open");
+        List<InMemoryChannel> channels = nodes.get(0).channels();
+        channels.subList(0, channels.size() / 2).forEach(channel -> channel.other().freeze());
+        publish(0, TOPIC, RETAIN, "closed");
+
+        channels.forEach(channel -> channel.other().setSuspended(true));
+        nodes.isolate(0);
+
+        assertRetainedEverywhere("closed");
     }
 
     @ParameterizedTest

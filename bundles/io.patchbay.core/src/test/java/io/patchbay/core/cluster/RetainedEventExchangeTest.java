@@ -116,6 +116,29 @@ class RetainedEventExchangeTest {
     }
 
     @Test
+    void fetchesAgainIfAnotherNodeFailsDuringFetch() {
+        nodes.get(0).linkWithoutSettling(nodes.get(1));
+        while (fetched() == 0) {
+            step();
+        }
+        InMemoryChannel control = nodes.get(0).channels().getFirst();
+        control.freeze();
+        TestClient publisher = nodes.client(2);
+        for (int i = 0; i < EVENTS; i++) {
+            retain(publisher, i);
+        }
+        nodes.settle();
+        nodes.get(1).channels().forEach(channel -> channel.setSuspended(true));
+        nodes.get(1).unlink();
+
+        control.unfreeze();
+        nodes.settle();
+
+        assertThat(nodes.get(0).realm().broker().retainedDigest())
+                .isEqualTo(nodes.get(1).realm().broker().retainedDigest());
+    }
+
+    @Test
     void fetchesTheRestFromAnotherNodeIfTheFirstIsSuspended() {
         List<byte[]> frames = startJoin();
         while (fetched() == 0) {
