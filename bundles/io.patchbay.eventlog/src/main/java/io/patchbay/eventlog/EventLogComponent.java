@@ -35,6 +35,7 @@ import java.util.Hashtable;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +55,7 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     private final Set<Cluster> clusters = ConcurrentHashMap.newKeySet();
     private final LiveSettings<EventLogSettings> settings;
     private final EventLogService service;
-    private @Nullable ServiceRegistration<ClusterProtocol> protocol;
+    private @Nullable CompletableFuture<ServiceRegistration<ClusterProtocol>> protocol;
     private @Nullable ServiceRegistration<EventLogs> registration;
 
     @Activate
@@ -77,7 +78,11 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     void activate(BundleContext bundle) {
         service.start();
         registration = bundle.registerService(EventLogs.class, service, new Hashtable<>());
-        protocol = bundle.registerService(ClusterProtocol.class, service, new Hashtable<>());
+        protocol = service.whenLoaded().thenApply(loaded -> registerProtocol(bundle));
+    }
+
+    private ServiceRegistration<ClusterProtocol> registerProtocol(BundleContext bundle) {
+        return bundle.registerService(ClusterProtocol.class, service, new Hashtable<>());
     }
 
     /** Without Linux's boot ID, every crash counts as one of the operating system. */
@@ -109,7 +114,7 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
         }
         service.close();
         if (protocol != null) {
-            protocol.unregister();
+            protocol.thenAccept(ServiceRegistration::unregister);
         }
         loop.stopAndAwait();
         settings.close();

@@ -61,6 +61,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private final EventLoopExecutor loop;
     private final DurableSubscriptions subscriptions;
     private final LogMetrics metrics;
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
 
     /** The losses for which an operation is queued. Any thread adds to them. */
@@ -69,7 +70,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private final Map<LogId, EventLog> logs = new LinkedHashMap<>();
     private final Map<Long, EventLog> logsByKey = new HashMap<>();
     private final Set<EventLog> due = new LinkedHashSet<>();
-    private State state = State.LOADING;
+    private State state = State.RUNNING;
     private long ticks;
 
     /** Guards the following three fields. */
@@ -80,8 +81,6 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private boolean isStopping;
 
     private enum State {
-        /** The core may be about to open further logs, so other nodes wait for their records. */
-        LOADING,
         RUNNING,
         /** The streams are sealed, and other nodes fetch their last events. */
         HANDING_OVER,
@@ -119,14 +118,19 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     /** Starts the timers. */
     public void start() {
         schedule(this::tick, TICK);
-        schedule(this::endStart, context.settings().get().replicationTimeout());
+    }
+
+    /**
+     * Returns a future that completes, on the thread of the logs, once the core has opened the logs
+     * of all realms. Channels must not open earlier, because the publishers on other nodes wait for
+     * every node that has one.
+     */
+    CompletableFuture<Void> whenLoaded() {
+        return loaded;
     }
 
     private void endStart() {
         context.nodes().endStart();
-        if (state == State.LOADING) {
-            state = State.RUNNING;
-        }
         due.addAll(logs.values());
     }
 
@@ -277,7 +281,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     public void retainOnly(Set<LogId> retained) {
         trySubmit(
                 () -> {
-                    state = State.RUNNING;
+                    if (loaded.complete(null)) {
+                        schedule(this::endStart, context.settings().get().replicationTimeout());
+                    }
                     List.copyOf(logs.keySet()).stream()
                             .filter(id -> !retained.contains(id))
                             .forEach(this::discard);
@@ -564,7 +570,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     /** Keeps the readers of another node from waiting for a log that this node cannot serve. */
     private void declineIfUnserved(Peer peer, Fetch fetch) {
         EventLog log = logsByKey.get(fetch.log());
-        if (fetch.isUrgent() && state != State.LOADING && (log == null || log.isFailed())) {
+        if (fetch.isUrgent() && (log == null || log.isFailed())) {
             peer.fetches().remove(fetch.log());
             peer.send(new Records(fetch.log(), fetch.id(), true, List.of()));
         }

@@ -596,6 +596,19 @@ class EventLogServiceTest {
     }
 
     @Test
+    void opensNoChannelBeforeLogsAreLoaded() {
+        startCluster(2, 100, false);
+        b.stop();
+        b.startWithoutLogs();
+        cluster.advance(Duration.ofSeconds(10));
+        assertThat(b.service.whenLoaded()).isNotDone();
+
+        b.loadLogs();
+
+        await(b.service.whenLoaded());
+    }
+
+    @Test
     void readsFrozenDurableSubscription() throws Exception {
         startCluster(1, 100, false);
         SubscriptionName name = subscription("billing");

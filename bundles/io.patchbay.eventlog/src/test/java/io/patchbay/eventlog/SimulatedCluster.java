@@ -126,6 +126,11 @@ final class SimulatedCluster implements AutoCloseable {
         }
 
         void start() {
+            startWithoutLogs();
+            loadLogs();
+        }
+
+        void startWithoutLogs() {
             var settings =
                     new EventLogSettings(directory, Duration.ofSeconds(5), Duration.ofDays(7));
             InstantSource clock =
@@ -136,6 +141,9 @@ final class SimulatedCluster implements AutoCloseable {
             String bootId = isDiskFull ? "invalid/file" : "boot" + systemBoots;
             service = new EventLogService(() -> settings, store, this, loop, clock, bootId);
             service.start();
+        }
+
+        void loadLogs() {
             service.open(LOG, rule);
             service.retainOnly(Set.of(LOG));
         }
