@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.api.contract.Contract;
 import io.patchbay.api.contract.Contract.Kind;
 import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Selector;
 import io.patchbay.api.store.RealmDocuments.Change;
+import io.patchbay.json.Json;
+import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -207,6 +211,43 @@ class CatalogTest {
         node.component.setStore(new MemoryDocuments());
         assertThat(topic("t")).isNull();
         assertThat(node.selectors).isEmpty();
+    }
+
+    private Map<String, byte[]> recordDocument() {
+        node.load(
+                json(
+                        """
+                        {'id': 'api', 'realm': 'a', 'version': '1', 'validation': 'enforce',
+                         '$defs': {'Id': {'type': 'integer'}}, 'entries': [
+                          {'kind': 'procedure', 'uri': 'p.', 'match_policy': 'prefix', 'errors': ['e'],
+                           'args_schema': {'items': {'$ref': '#/$defs/Id'}}, 'kwargs_schema': {},
+                           'result_args_schema': {}, 'result_kwargs_schema': {}},
+                          {'kind': 'topic', 'uri': 't', 'validation': 'report', 'args_schema': {}},
+                          {'kind': 'error', 'uri': 'e'}]}
+                        """));
+        return Map.of("api", Json.write(store.read("", A).get("api")));
+    }
+
+    @Test
+    void readsFrozenDocument() throws Exception {
+        var frozen = new FrozenSamples("contracts");
+        frozen.updateOnRequest(this::recordDocument);
+
+        for (Map<String, byte[]> samples : frozen.ofSupportedVersions()) {
+            var stored = new MemoryDocuments();
+            Map<String, Object> document = json(new String(samples.get("api"), UTF_8));
+            stored.commit("", List.of(new Change(A, "api", document)));
+            try (var upgraded = new ContractsFixture(stored)) {
+                Contract procedure =
+                        upgraded.component.find(A, Kind.PROCEDURE, Uri.of("p.x")).orElseThrow();
+
+                assertThat(procedure.arguments().args()).containsKeys("items", "$defs");
+                assertThat(procedure.errors()).containsExactly(Uri.of("e"));
+                assertThat(upgraded.<List<Map<String, Object>>>call("contract.list"))
+                        .extracting(entry -> entry.get("validation"))
+                        .containsExactly("enforce", "report", "enforce");
+            }
+        }
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class RealmDocumentsService implements RealmDocuments {
         this(security.repository(), security.executor());
     }
 
-    RealmDocumentsService(SecurityRepository records, OperationExecutor executor) {
+    public RealmDocumentsService(SecurityRepository records, OperationExecutor executor) {
         this.records = records;
         this.executor = executor;
     }

@@ -35,8 +35,15 @@ class InterNodeProtocolsTest {
                     Map.entry("membership and gossip", "swim"),
                     Map.entry("routing", "routes"),
                     Map.entry("management queries", "routes"),
+                    Map.entry("traffic, trace, audit and health queries", "node-queries"),
                     Map.entry("replication", "replica"),
                     Map.entry("replicated records", "records"),
+                    Map.entry("interface documents", "contracts"),
+                    Map.entry("versions of declarations in files", "file-versions"),
+                    Map.entry("API definitions", "api-specs"),
+                    Map.entry("bridge links and mappings", "bridge-specs"),
+                    Map.entry("relays", "relay-specs"),
+                    Map.entry("RPC gateway services", "service-specs"),
                     Map.entry("bridge failover", "bridges"),
                     Map.entry("event history", "eventlog"),
                     Map.entry("bundle inventory", "bundles"),
@@ -56,19 +63,25 @@ class InterNodeProtocolsTest {
 
     private static List<String> channelProtocols() throws IOException {
         var names = new ArrayList<String>();
+        for (Path file : mainSources()) {
+            CHANNEL_PROTOCOL
+                    .matcher(Files.readString(file))
+                    .results()
+                    .forEach(match -> names.add(match.group(1)));
+        }
+        return names;
+    }
+
+    static List<Path> mainSources() throws IOException {
+        var files = new ArrayList<Path>();
         try (DirectoryStream<Path> bundles =
                 Files.newDirectoryStream(
                         FrozenSamples.projectRoot().resolve("bundles"), "io.patchbay.*")) {
             for (Path bundle : bundles) {
-                for (Path file : mainSources(bundle)) {
-                    CHANNEL_PROTOCOL
-                            .matcher(Files.readString(file))
-                            .results()
-                            .forEach(match -> names.add(match.group(1)));
-                }
+                files.addAll(mainSources(bundle));
             }
         }
-        return names;
+        return files;
     }
 
     private static List<Path> mainSources(Path bundle) throws IOException {

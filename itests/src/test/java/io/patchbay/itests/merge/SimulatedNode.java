@@ -6,6 +6,7 @@ import io.patchbay.auth.oauth2.OAuthTokenIssuer;
 import io.patchbay.auth.ticket.TicketIssuer;
 import io.patchbay.auth.ticket.TicketProcedures;
 import io.patchbay.auth.ticket.TicketSettings;
+import io.patchbay.security.RealmDocumentsService;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.merge.SecurityMergeRule;
@@ -90,6 +91,7 @@ final class SimulatedNode implements AutoCloseable {
     final GroupOperations groups;
     final GrantOperations grants;
     final SourceOperations sources;
+    final RealmDocumentsService documents;
     final TicketIssuer tickets;
     final OAuthTokenIssuer tokens;
 
@@ -141,6 +143,7 @@ final class SimulatedNode implements AutoCloseable {
         this.groups = new GroupOperations(executor);
         this.grants = new GrantOperations(executor);
         this.sources = new SourceOperations(executor);
+        this.documents = new RealmDocumentsService(records, executor);
         var settings = new TicketSettings(Set.of(), Duration.ofSeconds(Integer.MAX_VALUE), 100);
         this.authority =
                 new StoredTokenAuthority(directory, executor, clock, Duration.ofMinutes(1));

@@ -9,6 +9,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.broker.RetainedVersion;
+import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.spi.cluster.Node;
@@ -55,7 +56,12 @@ class RoutingCompatibilityTest {
             List.of(
                     "session.list",
                     "session.summary",
+                    "session.get",
+                    "session.kill",
+                    "registration.callee.get",
                     "registration.callee.list",
+                    "registration.get",
+                    "subscription.get",
                     "registration.list",
                     "registration.summary",
                     "subscription.list",
@@ -93,6 +99,7 @@ class RoutingCompatibilityTest {
     @AfterEach
     void closeAndCheckForErrors() {
         channels.forEach(InMemoryChannel::disconnect);
+        receiver.advance(Duration.ofSeconds(10)); // publishes the testament
         receiver.close();
     }
 
@@ -121,6 +128,7 @@ class RoutingCompatibilityTest {
         remote.subscribe("com.example.", Dict.of("match", "prefix"));
         remote.publish(TOPIC, "event");
         remote.publish(RETAINED, Dict.of("retain", true), Payload.of("retained"));
+        remote.call("wamp.session.add_testament", "com.example.left", List.of(), Map.of());
         LocalSession operator = sender.local("operator");
         QUERIES.forEach(name -> query(sender, operator, name));
         query(receiver, receiver.local("operator"), "session.summary");
@@ -136,7 +144,9 @@ class RoutingCompatibilityTest {
 
     private void query(RouterKit node, LocalSession operator, String name) {
         node.settle();
-        var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), Map.of(), Map.of());
+        Map<String, Object> unknownIds =
+                Map.of("session", 1L, "registration", 1L, "subscription", 1L);
+        var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), unknownIds, Map.of());
         var result =
                 new RoutingProcedures(node.realms())
                         .procedures().stream()
@@ -256,12 +266,29 @@ class RoutingCompatibilityTest {
     }
 
     @Test
+    void hasSampleOfEachInternalQuery() throws ReflectiveOperationException {
+        Field queries = MetaApi.class.getDeclaredField("nodeQueries");
+        queries.setAccessible(true);
+
+        assertThat(((Map<?, ?>) queries.get(receiver.realm().meta())).keySet())
+                .isNotEmpty()
+                .allMatch(name -> contains(newest().values(), FrameType.QUERY, name.toString()));
+    }
+
+    private static boolean contains(Collection<byte[]> frames, int type, String text) {
+        return frames.stream()
+                .anyMatch(
+                        frame -> frame[0] == type && new String(frame, ISO_8859_1).contains(text));
+    }
+
+    @Test
     void appliesFrozenFrames() {
         for (Map<String, byte[]> frames : FROZEN.ofSupportedVersions()) {
             replay(frames, frame -> frame);
 
             assertEffects();
             assertThat(skipped()).isEmpty();
+            assertThat(contains(replies.received(), FrameType.QUERY_RESULT, ".error.")).isFalse();
         }
     }
 

@@ -2,12 +2,15 @@ package io.patchbay.support.reload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.spec.DeclaredSpecs;
 import io.patchbay.support.spec.SpecRepository;
+import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.testsupport.MemoryCluster;
 import io.patchbay.testsupport.MemoryStore;
 
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,6 +100,18 @@ class FileOwnershipTest {
 
     private void assertNothingPending() {
         assertThat(nodes).noneMatch(TestNode::isPending);
+    }
+
+    /** Another hash would make equal files on nodes of two releases appear to differ. */
+    @Test
+    void storesSameVersionsAsOtherReleases() throws Exception {
+        var versions = new HashMap<String, byte[]>();
+        a.store
+                .map(FileOwnership.appliedMap("items"))
+                .forEach(
+                        "", (key, version) -> versions.put(URLEncoder.encode(key, UTF_8), version));
+
+        new FrozenSamples("file-versions").assertUnchanged(versions);
     }
 
     @Test
