@@ -143,7 +143,8 @@ final class StoredCatalog implements AutoCloseable {
                     if (realmsOf(id).isEmpty()) {
                         throw notFound(id);
                     }
-                    replace(id, Map.of());
+                    // Another node may have extended the document to further realms.
+                    commit(id, requireStore().realms(), Map.of());
                 });
     }
 
@@ -196,6 +197,11 @@ final class StoredCatalog implements AutoCloseable {
     private void replace(String id, Map<Uri, Map<String, Object>> parts) {
         Set<Uri> affected = realmsOf(id);
         affected.addAll(parts.keySet());
+        commit(id, affected, parts);
+    }
+
+    /** Stores the parts of a document, and removes it from the other affected realms. */
+    private void commit(String id, Set<Uri> affected, Map<Uri, Map<String, Object>> parts) {
         var changes = new ArrayList<Change>();
         affected.forEach(realm -> changes.add(new Change(realm, id, parts.get(realm))));
         try {

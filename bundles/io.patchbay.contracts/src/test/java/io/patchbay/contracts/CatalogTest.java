@@ -199,6 +199,16 @@ class CatalogTest {
     }
 
     @Test
+    void deletesPartsThatTheNodeHasNotSeen() {
+        node.load(document("api", "enforce", TOPIC));
+        store.putUnannounced(Uri.of("b"), "api", document("api", "enforce", TOPIC));
+
+        node.call("interface.delete", "api");
+
+        assertThat(store.read("", Uri.of("b"))).isEmpty();
+    }
+
+    @Test
     void keepsContractsWhileStoreIsReplaced() {
         node.load(document("api", "enforce", TOPIC));
 

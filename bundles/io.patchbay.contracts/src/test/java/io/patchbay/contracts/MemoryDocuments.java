@@ -21,7 +21,12 @@ final class MemoryDocuments implements RealmDocuments {
 
     @Override
     public boolean hasRealm(Uri realm) {
-        return Set.of("a", "b").contains(realm.toString());
+        return realms().contains(realm);
+    }
+
+    @Override
+    public Set<Uri> realms() {
+        return Set.of(Uri.of("a"), Uri.of("b"));
     }
 
     @Override
@@ -42,6 +47,11 @@ final class MemoryDocuments implements RealmDocuments {
             listeners.forEach(listener -> listener.accept(change.realm()));
         }
         return CompletableFuture.completedStage(null);
+    }
+
+    /** Stores a document of which the listeners have not been told yet. */
+    synchronized void putUnannounced(Uri realm, String name, Map<String, Object> document) {
+        realms.computeIfAbsent(realm, key -> new HashMap<>()).put(name, document);
     }
 
     @Override

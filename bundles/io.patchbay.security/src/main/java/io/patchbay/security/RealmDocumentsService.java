@@ -47,6 +47,13 @@ public final class RealmDocumentsService implements RealmDocuments {
     }
 
     @Override
+    public Set<Uri> realms() {
+        return records.ids(RecordId.REALMS, "").stream()
+                .map(RecordId::realm)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
     public Set<Uri> realms(String collection) {
         return Stream.concat(records.ids(RecordId.DOCUMENTS, "").stream(), corruptIds())
                 .filter(id -> id.isDocumentOf(collection))

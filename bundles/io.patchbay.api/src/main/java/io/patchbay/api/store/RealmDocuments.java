@@ -27,6 +27,9 @@ public interface RealmDocuments {
     /** Returns whether a realm exists. */
     boolean hasRealm(Uri realm);
 
+    /** Returns all realms. Must not run on an event loop. */
+    Set<Uri> realms();
+
     /** Returns the realms that have documents of a collection. Must not run on an event loop. */
     Set<Uri> realms(String collection);
 

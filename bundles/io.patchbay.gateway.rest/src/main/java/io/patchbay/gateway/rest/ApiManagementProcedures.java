@@ -27,6 +27,7 @@ import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.openapi.DocumentParser;
 import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.openapi.OpenApiImporter;
+import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -397,7 +398,8 @@ final class ApiManagementProcedures {
     private CompletionStage<Payload> delete(ManagementCall call) {
         String id = call.stringArg(ID);
         Payload result = Payload.of("ok");
-        return repository.exists(id)
+        // The removal of an absent API wins over a creation that this node has not received.
+        return ApiCompiler.isValidId(id)
                 ? thenRefresh(repository.remove(id)).thenApply(done -> result)
                 : completedStage(result);
     }

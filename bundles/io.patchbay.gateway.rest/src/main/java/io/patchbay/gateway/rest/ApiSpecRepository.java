@@ -142,10 +142,6 @@ final class ApiSpecRepository {
         return read(CURRENT_MAP, id);
     }
 
-    boolean exists(String id) {
-        return Quarantine.exists(store.map(CURRENT_MAP), id);
-    }
-
     Set<String> corruptIds() {
         return store.map(CURRENT_MAP).corruptKeys();
     }

@@ -72,7 +72,7 @@ public final class ApiCompiler {
         var fieldNames = new FieldNameValidator(unknownKeys);
         fieldNames.checkStructure(root);
         String id = root.get("id").asString();
-        if (id.isBlank() || id.length() > MAX_ID_LENGTH) {
+        if (!isValidId(id)) {
             throw root.invalid("id", "1 to " + MAX_ID_LENGTH + " characters");
         }
         Uri realm = Uri.of(root.get("realm_uri").asString());
@@ -99,6 +99,11 @@ public final class ApiCompiler {
                 active,
                 fieldNames.ignoredFields(),
                 source);
+    }
+
+    /** Returns whether an API can have the ID. */
+    public static boolean isValidId(String id) {
+        return !id.isBlank() && id.length() <= MAX_ID_LENGTH;
     }
 
     /**
