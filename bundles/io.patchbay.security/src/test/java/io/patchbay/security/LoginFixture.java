@@ -3,6 +3,7 @@ package io.patchbay.security;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.authentication.LoginService;
+import io.patchbay.security.authentication.TokenResolver;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
@@ -27,11 +28,15 @@ public final class LoginFixture {
     private final LoginService loginService;
 
     public LoginFixture(LoginService.ThrottleSettings settings) {
+        this(settings, (realm, kind, token) -> CompletableFuture.completedStage(Optional.empty()));
+    }
+
+    public LoginFixture(LoginService.ThrottleSettings settings, TokenResolver tokens) {
         this.loginService =
                 new LoginService(
                         hashExecutor,
                         new DynamicAuthenticator(procedureClient),
-                        (realm, kind, token) -> CompletableFuture.completedStage(Optional.empty()),
+                        tokens,
                         new DummyPasswordRecords(new byte[] {1, 2}),
                         (realm, credentialOwner, password) -> {},
                         (realm, username) -> {},

@@ -17,6 +17,7 @@ import io.patchbay.auth.oauth2.OAuthTokenIssuer;
 import io.patchbay.auth.ticket.TicketAuth;
 import io.patchbay.auth.ticket.TicketIssuer;
 import io.patchbay.auth.ticket.TicketScope;
+import io.patchbay.auth.ticket.TicketSettings;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.realm.EffectiveRealmPolicy;
 import io.patchbay.security.record.RecordId;
@@ -42,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -267,6 +269,8 @@ class LaggingNodeIT {
                 Map.of("username", "alice", "name", "dev", "groups", List.of("ops"));
         Map<String, Object> source = Map.of("usernames", "alice", "cidr", "10.0.0.0/8");
         Map<String, Object> holder = Map.of("authid", "Alice", "client_id", "app");
+        Map<String, Object> alias = Map.of("authid", "boss", "client_id", "app");
+        Consumer<LaggingNodeIT> addAlias = test -> test.give(test.issuer, Access.ALIAS);
         Map<String, Object> newRealm = Map.of("uri", "new");
         Map<String, Object> newGroup = Map.of("name", "new");
         Consumer<LaggingNodeIT> addBob = test -> test.give(test.lagging, Access.USER);
@@ -348,11 +352,8 @@ class LaggingNodeIT {
                 new Removal("ticket.revoke", Map.of(), true, Access.TICKET),
                 new Removal("ticket.revoke_all", holder, false, Access.TICKET),
                 new Removal("ticket.revoke_all", Map.of("authid", "sam"), false, Access.SSO_TICKET),
-                new Removal(
-                        "ticket.revoke_all",
-                        Map.of("authid", "sue"),
-                        false,
-                        Access.SSO_TICKET_OF_NEW_USER),
+                new Removal("ticket.revoke_all", alias, true, addAlias, Access.TICKET),
+                new Removal("oauth2.token.revoke_all", alias, true, addAlias, Access.TOKEN),
                 new Removal(
                         "oauth2.token.revoke_all",
                         Map.of("authid", "alice", "client_id", "App"),
@@ -432,6 +433,17 @@ class LaggingNodeIT {
                         all,
                         Map.of());
         lagging.await(lagging.procedures().get(procedure).handler().handle(call));
+    }
+
+    /** The node cannot tell the name from an alias, so it must not report success. */
+    @Test
+    void revokesTicketsOfUnknownUserWithoutAcknowledgingIt() {
+        give(issuer, Access.SSO_TICKET_OF_NEW_USER);
+        assertThatThrownBy(() -> call("ticket.revoke_all", Map.of("authid", "sue")))
+                .hasMessageContaining("not_found");
+        cluster.heal();
+
+        assertThat(cluster.nodes()).noneMatch(node -> has(node, Access.SSO_TICKET_OF_NEW_USER));
     }
 
     @Test
@@ -542,6 +554,40 @@ class LaggingNodeIT {
         }
     }
 
+    @Test
+    void keepsRefreshedGrantThatAnotherNodeEvicts() {
+        String refreshToken = issue(Use.FIRST_REFRESH);
+        cluster.heal();
+        cluster.isolate(lagging);
+        secret =
+                issuer.await(issuer.tokens.refresh(REALM, "app", refreshToken))
+                        .orElseThrow()
+                        .accessToken();
+        var limited =
+                new OAuthTokenIssuer(Map.of("oauth2.grants.per.user.max", "1"), lagging.authority);
+        lagging.await(limited.grant(REALM, oauthGrant(lagging)));
+        assertThat(lagging.records.ids(RecordId.TOKENS, "")).hasSize(1);
+        cluster.heal();
+
+        assertThat(cluster.nodes()).allMatch(node -> has(node, Access.TOKEN));
+    }
+
+    @Test
+    void keepsRenewedTicketThatAnotherNodeEvicts() {
+        logInFromOwnDevice(issuer, Access.TICKET);
+        cluster.heal();
+        cluster.isolate(lagging);
+        secret = logInFromOwnDevice(issuer, Access.TICKET);
+        var settings = new TicketSettings(Set.of(), Duration.ofDays(1), 1);
+        var limited = new TicketIssuer(lagging.authority, () -> settings);
+        var scope = new TicketScope(REALM, null, null);
+        lagging.await(limited.issue(REALM, oauthGrant(lagging).user(), 0, scope, 0));
+        assertThat(lagging.records.ids(RecordId.TICKETS, "")).hasSize(1);
+        cluster.heal();
+
+        assertThat(cluster.nodes()).allMatch(node -> has(node, Access.TICKET));
+    }
+
     private static String logInFromOwnDevice(SimulatedNode node, Access access) {
         Identity alice = oauthGrant(node).user();
         if (access == Access.TICKET) {
@@ -618,6 +664,24 @@ class LaggingNodeIT {
         assertUnavailable(present(lagging.impatientAuthority, use, token)::join);
         CompletableFuture<Boolean> waiting = present(lagging.authority, use, token);
         assertThat(waiting).isNotDone();
+        cluster.connect(issuer, lagging);
+        cluster.deliverAll();
+
+        assertThat(waiting.join()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LATER_REFRESH")
+    void waitsForChangesThatTheRecordHasOvertaken(Use use) {
+        issuer.await(issuer.users.disable(REALM, "alice"));
+        cluster.heal();
+        issuer.await(issuer.users.enable(REALM, "alice"));
+        cluster.dropMessages();
+        String token = issue(use);
+        cluster.deliverOne();
+
+        assertUnavailable(present(lagging.impatientAuthority, use, token)::join);
+        CompletableFuture<Boolean> waiting = present(lagging.authority, use, token);
         cluster.connect(issuer, lagging);
         cluster.deliverAll();
 

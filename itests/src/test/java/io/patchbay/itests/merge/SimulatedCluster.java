@@ -94,6 +94,13 @@ final class SimulatedCluster implements AutoCloseable {
         }
     }
 
+    /**
+     * Drops the queued messages, so that later changes overtake them as those of a third node can.
+     */
+    void dropMessages() {
+        channels.values().forEach(Queue::clear);
+    }
+
     void isolate(SimulatedNode node) {
         nodes().forEach(other -> disconnect(node, other));
     }

@@ -327,6 +327,13 @@ final class SimulatedNode implements AutoCloseable {
         }
 
         @Override
+        public boolean isSettled(String map, String key) {
+            synchronized (SimulatedNode.this) {
+                return new RecordReceipts(new Disk(disk)).isSettled(map, key);
+            }
+        }
+
+        @Override
         public Set<String> peerNames() {
             var names = new TreeSet<>(Replica.members(new Disk(disk)).active());
             names.remove(name);

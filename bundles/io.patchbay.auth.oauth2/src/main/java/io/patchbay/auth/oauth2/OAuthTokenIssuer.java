@@ -180,7 +180,7 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
                                         other -> -perClient.getOrDefault(other.client(), 0L))
                                 .thenComparingLong(StoredOAuthGrant::issuedAt))
                 .limit(Math.max(0, competing.size() + 1 - limit))
-                .forEach(other -> transaction.remove(other.key(realm)));
+                .forEach(other -> transaction.discard(other.key(realm)));
     }
 
     private static List<StoredOAuthGrant> grants(TokenRecords view, Uri realm, String username) {
@@ -384,18 +384,27 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
      */
     public CompletionStage<Outcome> revokeAll(
             Uri realm, String client, String username, Uri callerRealm) {
-        String name =
-                authority.account(realm, username).map(TokenAccount::username).orElse(username);
-        return authority.update(
-                callerRealm,
-                "",
-                transaction -> {
-                    List<StoredOAuthGrant> found = grants(transaction, realm, name);
-                    found.removeIf(stored -> !stored.client().equals(client));
-                    found.forEach(stored -> transaction.remove(stored.key(realm)));
-                    transaction.revokeUnseen(TokenKind.ACCESS_TOKEN, realm, name, client);
-                    return Outcome.of(!found.isEmpty(), "'" + name + "' has no such tokens");
-                });
+        Optional<TokenAccount> account = authority.account(realm, username);
+        String name = account.map(TokenAccount::username).orElse(username);
+        return authority
+                .update(
+                        callerRealm,
+                        "",
+                        transaction -> {
+                            List<StoredOAuthGrant> found = grants(transaction, realm, name);
+                            found.removeIf(stored -> !stored.client().equals(client));
+                            found.forEach(stored -> transaction.remove(stored.key(realm)));
+                            transaction.revokeUnseen(TokenKind.ACCESS_TOKEN, realm, name, client);
+                            return Outcome.of(
+                                    !found.isEmpty(), "'" + name + "' has no such tokens");
+                        })
+                .thenApply(
+                        outcome -> {
+                            if (account.isEmpty() && !outcome.isChanged()) {
+                                authority.checkUnknownName(username);
+                            }
+                            return outcome;
+                        });
     }
 
     /** Returns the public view of a refresh token's grant, or empty if the token is invalid. */

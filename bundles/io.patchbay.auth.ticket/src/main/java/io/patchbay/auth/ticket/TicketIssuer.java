@@ -292,10 +292,8 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
                     other.expiresAt() <= now
                             && !authority.keepsExpiredSessions(added.authrealm())
                             && !others.get(i).awaitsLogout(subject.browser());
-            if (isUnused) {
+            if (isUnused || i >= settings.get().maxPerUser() - 1) {
                 transaction.discard(other.key());
-            } else if (i >= settings.get().maxPerUser() - 1) {
-                transaction.remove(other.key());
             }
         }
         return added;
@@ -348,22 +346,34 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
                 account.isPresent()
                         ? account.get().ssoRealm()
                         : authority.ssoRealm(realm).orElse(null);
-        return authority.update(
-                callerRealm,
-                "",
-                transaction -> {
-                    boolean isChanged = revokeAll(transaction, realm, name, null);
-                    // A linked identity with asserted roles holds tickets under its external ID.
-                    if (ExternalIds.isExternal(username) && !username.equals(name)) {
-                        isChanged |= revokeAll(transaction, realm, username, null);
-                    }
-                    if (sso != null) {
-                        isChanged |=
-                                revokeAll(
-                                        transaction, sso, name, includesOtherRealms ? null : realm);
-                    }
-                    return Outcome.of(isChanged, "'" + username + "' has no tickets");
-                });
+        return authority
+                .update(
+                        callerRealm,
+                        "",
+                        transaction -> {
+                            boolean isChanged = revokeAll(transaction, realm, name, null);
+                            // A linked identity with asserted roles holds tickets under its
+                            // external ID.
+                            if (ExternalIds.isExternal(username) && !username.equals(name)) {
+                                isChanged |= revokeAll(transaction, realm, username, null);
+                            }
+                            if (sso != null) {
+                                isChanged |=
+                                        revokeAll(
+                                                transaction,
+                                                sso,
+                                                name,
+                                                includesOtherRealms ? null : realm);
+                            }
+                            return Outcome.of(isChanged, "'" + username + "' has no tickets");
+                        })
+                .thenApply(
+                        outcome -> {
+                            if (account.isEmpty() && !outcome.isChanged()) {
+                                authority.checkUnknownName(username);
+                            }
+                            return outcome;
+                        });
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Authenticates the clients of a realm by {@code client_secret_basic} or {@code client_secret_post}
@@ -58,6 +59,33 @@ final class ClientAuthenticator {
         }
         Fields form = OAuthHttpMessages.parseForm(request);
         return authenticate(form.get("client_id"), form.get("client_secret"), request);
+    }
+
+    /**
+     * Like {@link #authenticate(HttpRequest)}, but first waits for a token in the form that another
+     * node has just issued, because its client may be in transit too.
+     */
+    CompletionStage<Client> authenticateTokenHolder(HttpRequest request) {
+        return presentedToken(request)
+                .map(
+                        token ->
+                                tokens.introspect(realm, token)
+                                        .thenCompose(claims -> authenticate(request)))
+                .orElseGet(() -> authenticate(request));
+    }
+
+    private static Optional<String> presentedToken(HttpRequest request) {
+        if (request.body().length > MAX_FORM_BYTES) {
+            return Optional.empty();
+        }
+        try {
+            return Stream.of("refresh_token", "code", "token")
+                    .map(OAuthHttpMessages.parseForm(request)::get)
+                    .filter(token -> !token.isEmpty())
+                    .findFirst();
+        } catch (OAuthException malformed) {
+            return Optional.empty(); // reported once the client has authenticated
+        }
     }
 
     private CompletionStage<Client> authenticate(String id, String secret, HttpRequest request) {

@@ -40,7 +40,7 @@ record TokenEndpoints(
             BiFunction<Client, HttpRequest, CompletionStage<HttpResponse>> handler) {
         return OAuthHttpMessages.postOnly(
                 request ->
-                        clients.authenticate(request)
+                        clients.authenticateTokenHolder(request)
                                 .thenCompose(client -> handler.apply(client, request)));
     }
 
@@ -119,7 +119,10 @@ record TokenEndpoints(
 
     /** Returns the introspection endpoint (RFC 7662). */
     HttpHandler introspect() {
-        return forClient(this::introspect);
+        return OAuthHttpMessages.postOnly(
+                request ->
+                        clients.authenticate(request)
+                                .thenCompose(client -> introspect(client, request)));
     }
 
     private CompletionStage<HttpResponse> introspect(Client client, HttpRequest request) {

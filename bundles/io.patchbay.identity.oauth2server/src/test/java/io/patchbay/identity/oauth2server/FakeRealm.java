@@ -96,6 +96,9 @@ final class FakeRealm implements AccessTokens {
 
     @Override
     public CompletionStage<Optional<Map<String, Object>>> introspect(Uri realm, String token) {
+        if (token.equals("in-transit")) {
+            return failedStage(new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
+        }
         return CompletableFuture.completedStage(Optional.empty());
     }
 

@@ -182,6 +182,14 @@ class OAuth2LoginEndpointsTest {
     }
 
     @Test
+    void waitsForTokenBeforeItRejectsUnknownClient() {
+        String refresh = "grant_type=refresh_token&refresh_token=";
+
+        assertThat(post(TOKEN, "new:secret", refresh + "in-transit").status()).isEqualTo(503);
+        assertThat(post(TOKEN, "new:secret", refresh + "forged").status()).isEqualTo(401);
+    }
+
+    @Test
     void passesIssuerAndScopesToGrant() {
         post(TOKEN, "app:a b", CLIENT_GRANT + "&scope=ops+staff,x");
         post("/oauth/authorize", "", AUTHORIZATION + "&password=secret&scope=ops+staff,x");

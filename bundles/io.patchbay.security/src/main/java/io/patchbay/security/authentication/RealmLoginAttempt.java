@@ -81,7 +81,7 @@ final class RealmLoginAttempt implements LoginAttempt {
                 new TokenAuthenticator(service.tokenResolver, security.uri(), this::reloadUser);
     }
 
-    /** A new token may have arrived together with its user, or with the user's new password. */
+    /** A new token may have arrived together with the changes that admit its user. */
     private boolean reloadUser(String subject) {
         AccountSnapshot previous = snapshot;
         if (previous == null) {
@@ -92,7 +92,7 @@ final class RealmLoginAttempt implements LoginAttempt {
             return false;
         }
         snapshot = current;
-        return previous.account().isEmpty();
+        return true;
     }
 
     /** Not a field, with which each pending login could retain another replaced policy. */

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * Authenticates the client of one login attempt by token.
  *
  * @param reloadUser receives the authid of a valid token, and returns whether it is the user that
- *     the client named and that did not exist when the attempt began
+ *     the client named, even if that user could not log in when the attempt began
  */
 record TokenAuthenticator(TokenResolver resolver, Uri realm, Predicate<String> reloadUser) {
     /**

@@ -3,6 +3,7 @@ package io.patchbay.security.token;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.key.Jws;
@@ -122,18 +123,24 @@ public class StoredTokenAuthority implements TokenAuthority {
             Function<ConfigReader, Optional<TokenKey>> keyOf,
             Supplier<Optional<T>> lookup) {
         Optional<T> found = lookup.get();
-        if (found.isPresent()) {
-            return CompletableFuture.completedStage(found);
-        }
         try {
-            return Jws.parse(token)
-                    .filter(this::mayBeInTransit)
-                    .flatMap(jws -> keyOf.apply(jws.claims()).map(key -> arrival(jws, key)))
-                    .map(arrival -> arrival.thenApply(done -> lookup.get()))
-                    .orElseGet(() -> CompletableFuture.completedStage(found));
+            Jws jws = Jws.parse(token).filter(this::mayBeInTransit).orElse(null);
+            TokenKey key = jws == null ? null : keyOf.apply(jws.claims()).orElse(null);
+            if (jws == null || key == null || (found.isPresent() && isSettled(key))) {
+                return CompletableFuture.completedStage(found);
+            }
+            // A record can overtake the changes of a third node that admit its holder.
+            CompletionStage<Void> arrival =
+                    found.isPresent() ? recordWait.until(() -> isSettled(key)) : arrival(jws, key);
+            return arrival.thenApply(done -> lookup.get());
         } catch (ConfigException e) {
             return CompletableFuture.completedStage(found);
         }
+    }
+
+    private boolean isSettled(TokenKey token) {
+        RecordId id = RecordId.of(token);
+        return executor.store().isSettled(id.map(), id.key());
     }
 
     private boolean mayBeInTransit(Jws jws) {
@@ -170,6 +177,16 @@ public class StoredTokenAuthority implements TokenAuthority {
                 .find(realm)
                 .flatMap(security -> security.account(user))
                 .map(StoredTokenAuthority::view);
+    }
+
+    @Override
+    public void checkUnknownName(String authid) {
+        if (!executor.store().peerNames().isEmpty()) {
+            throw ManagementError.exception(
+                    ManagementError.NOT_FOUND,
+                    "this node knows no user, alias or credential of '" + authid + "'",
+                    "authid");
+        }
     }
 
     private static TokenAccount view(Account account) {

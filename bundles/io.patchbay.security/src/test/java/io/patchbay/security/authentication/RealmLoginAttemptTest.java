@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
+import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -14,6 +15,7 @@ import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
+import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 
@@ -30,7 +32,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 class RealmLoginAttemptTest {
@@ -117,6 +121,41 @@ class RealmLoginAttemptTest {
                 .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
         assertThat(anonymous.authorizeJoin(guest, Dict.EMPTY))
                 .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new", "disabled", "remote"})
+    void acceptsTokenThatArrivesWithTheChangeThatAdmitsItsUser(String username) {
+        String realm =
+                """
+                [{"uri": "com.realm", "users": [%s],
+                  "sources": [{"usernames": %s, "authmethod": "ticket", "cidr": "0.0.0.0/0"}]}]
+                """;
+        var arrival = new CompletableFuture<Optional<TokenSubject>>();
+        var fixture =
+                new RealmFixture(
+                        realm.formatted(
+                                "{\"username\": \"disabled\", \"enabled\": false}, {\"username\": \"remote\"}",
+                                "[\"disabled\"]"),
+                        new LoginFixture(
+                                LoginService.ThrottleSettings.DEFAULT,
+                                (uri, kind, token) -> arrival));
+        var security = fixture.security("com.realm");
+        LoginAttempt attempt =
+                security.login(username, TestClient.from(InetAddress.getLoopbackAddress()));
+        var verified =
+                attempt.principal("ticket", 1, Dict.EMPTY)
+                        .thenCompose(user -> user.verifyToken(TokenKind.TICKET, "token", "ticket"));
+
+        fixture.loadRealms(realm.formatted("{\"username\": \"" + username + "\"}", "\"all\""));
+        var login =
+                security.account(username).orElseThrow().authentication(security.uri(), "ticket");
+        arrival.complete(Optional.of(TokenSubject.ofUser(username, login)));
+
+        Identity identity = verified.toCompletableFuture().join().orElseThrow();
+        assertThat(attempt.authorizeJoin(identity, Dict.EMPTY))
+                .isInstanceOf(JoinDecision.Admitted.class);
+        assertThat(attempt.confirmJoin(identity)).isTrue();
     }
 
     @Test

@@ -55,9 +55,9 @@ public interface TokenAuthority {
     Map<String, Object> replicationClaims(TokenKey key);
 
     /**
-     * Looks up an untrusted token, also if another node has only just issued it. If the lookup
-     * finds nothing and the token's record or signing key may be in transit, it is repeated once
-     * they have arrived. Other invalid tokens cause no delay.
+     * Looks up an untrusted token, also if another node has only just issued it. If the token's
+     * record, its signing key or a change that preceded the record may be in transit, the lookup is
+     * repeated once they have arrived. Other invalid tokens cause no delay.
      *
      * @param keyOf returns the key of the record that unverified claims name, or empty if the token
      *     would be refused anyway
@@ -73,6 +73,14 @@ public interface TokenAuthority {
 
     /** Returns the account with the given username or alias. */
     Optional<TokenAccount> account(Uri realm, String authid);
+
+    /**
+     * Rejects a revocation for a name that matched neither an account nor a record, unless this
+     * node has no peers. They may know the name as an alias, which the revocation would miss.
+     *
+     * @throws io.patchbay.api.session.WampException with {@code bondy.error.not_found}
+     */
+    void checkUnknownName(String authid);
 
     /** Returns the account that authenticated; empty if it was disabled, deleted or replaced. */
     Optional<TokenAccount> account(Uri realm, Identity user);

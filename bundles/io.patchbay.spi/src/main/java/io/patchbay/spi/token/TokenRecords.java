@@ -40,9 +40,9 @@ public interface TokenRecords {
         void remove(TokenKey key);
 
         /**
-         * Removes an expired record after the commit of the other changes; until then, reads still
-         * find it. Unlike {@link #remove}, it spares a successor that another node stores under the
-         * same key.
+         * Removes an expired or evicted record after the commit of the other changes; until then,
+         * reads still find it. Unlike {@link #remove}, it spares a successor that another node
+         * stores under the same key.
          */
         void discard(TokenKey key);
 
