@@ -136,14 +136,28 @@ final class AccessHistory {
                                         && !revocation.certainlySeen.contains(seen.id));
     }
 
-    /** Returns the access that was granted and never revoked on any node. */
+    /**
+     * Returns the access that was granted and never revoked on any node. An assignment also revokes
+     * what an assignment of the same list may have granted concurrently.
+     */
     Set<String> neverRevoked() {
         Set<String> granted =
                 operations.stream()
+                        .filter(each -> !hasConcurrentRepetition(each))
                         .flatMap(each -> each.granted.stream())
                         .collect(Collectors.toSet());
         operations.forEach(each -> granted.removeAll(each.revoked));
         return granted;
+    }
+
+    private boolean hasConcurrentRepetition(Operation operation) {
+        String request = operation.description.substring(operation.description.indexOf(": "));
+        return operations.stream()
+                .filter(other -> other.id != operation.id && other.description.endsWith(request))
+                .anyMatch(
+                        other ->
+                                !other.certainlySeen.contains(operation.id)
+                                        && !operation.certainlySeen.contains(other.id));
     }
 
     private String describe(String access) {

@@ -218,24 +218,15 @@ class PartitionMergeIT {
                         List.of(key(2)),
                         "meta",
                         Map.of("a", "1")));
-        updateAlice(
-                b,
-                Map.of(
-                        "groups",
-                        List.of("ops", "dev"),
-                        "authorized_keys",
-                        List.of(key(1), key(3)),
-                        "aliases",
-                        List.of("ally"),
-                        "meta",
-                        Map.of("b", "2")));
+        b.await(b.users.addGroups(REALM, "alice", List.of("dev")));
+        updateAlice(b, Map.of("aliases", List.of("ally")));
         heal();
 
         assertThat(alice().passwordHash()).containsValue("new-secret");
         assertThat(alice().groups()).containsExactly("dev");
-        assertThat(alice().authorizedKeys()).containsExactlyInAnyOrder(key(2), key(3));
+        assertThat(alice().authorizedKeys()).containsExactly(key(2));
         assertThat(alice().aliases()).containsExactly("ally");
-        assertThat(alice().meta()).containsOnlyKeys("a", "b");
+        assertThat(alice().meta()).containsOnlyKeys("a");
     }
 
     @Test

@@ -33,10 +33,6 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
     public static final String SSO = "sso_realm_uri";
     public static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
 
-    /** The sets and objects that an update can declare complete; see {@link #limitOf}. */
-    static final Set<String> LIMITED_FIELDS =
-            Set.of(GROUPS, ALIASES, KEYS, "private_keys", AUTHENTICATORS);
-
     static final Set<String> SET_FIELDS =
             Set.of(GROUPS, ALIASES, KEYS, "private_keys", "encryption_keys", "disabled_features");
     static final Set<String> OBJECT_FIELDS =
@@ -68,9 +64,12 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
         return name(field, member);
     }
 
-    /** Returns the name under which the history records that a set has no further elements. */
-    public static String limitOf(String field) {
-        return name(field, "*");
+    /**
+     * Returns the name under which the history records the assignments of the field to which a fact
+     * belongs. An assignment counts as a change of all its facts, including the absent ones.
+     */
+    public static String assignmentOf(String name) {
+        return name(fieldOf(name), "*");
     }
 
     /** Returns the field of the fact with the given name. */

@@ -63,6 +63,11 @@ public record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
             return other.heads.stream()
                     .allMatch(id -> heads.contains(id) || ancestors.contains(id));
         }
+
+        /** Returns whether the other changes are older than all that a full history retains. */
+        boolean outdates(Changes other) {
+            return ancestors.size() == MAX_ANCESTORS && other.latest() < ancestors.getFirst();
+        }
     }
 
     public Changes of(String fact) {
@@ -71,10 +76,22 @@ public record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
 
     /** Returns whether this version of the fact is known to be newer than the other version. */
     boolean supersedes(FactHistory other, String fact) {
-        Changes own = of(fact);
-        Changes others = other.of(fact);
-        boolean mayBePruned = others.heads().isEmpty() && own.latest() <= other.prunedUpTo;
-        return own.includes(others) && !others.includes(own) && !mayBePruned;
+        boolean mayBePruned =
+                other.of(fact).heads().isEmpty() && of(fact).latest() <= other.prunedUpTo;
+        return includes(other, fact) && !other.includes(this, fact) && !mayBePruned;
+    }
+
+    /** An old assignment must not count as concurrent, because it would remove every addition. */
+    private boolean includes(FactHistory other, String fact) {
+        Changes assignments = of(Fact.assignmentOf(fact));
+        Changes others = other.of(Fact.assignmentOf(fact));
+        return of(fact).includes(other.of(fact))
+                && (assignments.includes(others) || assignments.outdates(others));
+    }
+
+    /** Returns the ID of the latest change of a fact or assignment of its field. */
+    long latest(String fact) {
+        return Math.max(of(fact).latest(), of(Fact.assignmentOf(fact)).latest());
     }
 
     FactHistory union(FactHistory other) {
@@ -88,6 +105,7 @@ public record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
         List<String> expired =
                 byFact.keySet().stream()
                         .filter(fact -> !currentFacts.contains(fact))
+                        .filter(fact -> !fact.equals(Fact.assignmentOf(fact)))
                         .sorted(
                                 Comparator.<String>comparingLong(fact -> -of(fact).latest())
                                         .thenComparing(fact -> fact))

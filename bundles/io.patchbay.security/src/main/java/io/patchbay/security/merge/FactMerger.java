@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -21,6 +24,12 @@ final class FactMerger {
 
     private static final String AUTHMETHODS = "authmethods";
     private static final String SHARED_AUTHENTICATORS = "shared_authenticators";
+    private static final String OIDC_PROVIDERS = "info/oidc_providers";
+    private static final String REDIRECT_URIS = "meta/redirect_uris";
+
+    /** The members of free-form objects that give access. */
+    private static final Set<String> GRANTING_MEMBERS =
+            Set.of(OIDC_PROVIDERS, REDIRECT_URIS, "meta/token_endpoint_auth_method");
 
     /** A parsed version of the record. */
     record Version(RecordFacts facts, FactHistory history) {}
@@ -41,7 +50,7 @@ final class FactMerger {
         var merged = new RecordFacts(id);
         for (String name : names) {
             Fact fact = mergeFact(name, versions);
-            if (fact != null && !isExcluded(fact, versions)) {
+            if (fact != null) {
                 merged.put(fact);
             }
         }
@@ -67,36 +76,22 @@ final class FactMerger {
         concurrent.sort(
                 Comparator.<Version>comparingLong(
                                 version -> restrictiveness(name, version.facts().get(name)))
-                        .thenComparingLong(version -> version.history().of(name).latest()));
+                        .thenComparingLong(version -> version.history().latest(name)));
         Fact winner = concurrent.getLast().facts().get(name);
         boolean isAllowList =
-                name.equals(AUTHMETHODS) || Fact.fieldOf(name).equals(SHARED_AUTHENTICATORS);
+                name.equals(AUTHMETHODS)
+                        || name.equals(OIDC_PROVIDERS)
+                        || name.equals(REDIRECT_URIS)
+                        || Fact.fieldOf(name).equals(SHARED_AUTHENTICATORS);
         return winner != null && isAllowList ? intersect(winner, concurrent) : winner;
-    }
-
-    /** Returns whether an element was added without knowledge of a complete list that lacks it. */
-    private static boolean isExcluded(Fact fact, List<Version> versions) {
-        if (fact.member() == null || !Fact.LIMITED_FIELDS.contains(fact.field())) {
-            return false;
-        }
-        String limit = Fact.limitOf(fact.field());
-        FactHistory.Changes known = FactHistory.Changes.NONE;
-        FactHistory.Changes excluding = FactHistory.Changes.NONE;
-        for (Version version : versions) {
-            if (version.facts().get(fact.name()) == null) {
-                excluding = excluding.union(version.history().of(limit));
-            } else {
-                known = known.union(version.history().of(limit));
-            }
-        }
-        return !known.includes(excluding);
     }
 
     /** Ranks a state of a fact; {@code null} means that the fact is absent. */
     private static long restrictiveness(String name, @Nullable Fact fact) {
         String field = Fact.fieldOf(name);
         boolean isMember = !field.equals(name);
-        if (isMember && Fact.SET_FIELDS.contains(field) && !field.equals("disabled_features")) {
+        boolean isElement = isMember && Fact.SET_FIELDS.contains(field);
+        if ((isElement && !field.equals("disabled_features")) || GRANTING_MEMBERS.contains(name)) {
             return fact == null ? Long.MAX_VALUE : fact.target();
         }
         return switch (field) {
@@ -108,9 +103,11 @@ final class FactMerger {
                     AUTHMETHODS,
                     "dynamic_authorizer",
                     "role_authorizers",
-                    "disabled_features",
-                    RealmQuotasCodec.FIELD ->
+                    "disabled_features" ->
                     fact == null ? -1 : fact.target();
+            case RealmQuotasCodec.FIELD -> quotaRank(fact);
+            case "history" ->
+                    fact != null && fact.value() instanceof List<?> rules ? -rules.size() : 0;
             case Fact.AUTHENTICATORS, SHARED_AUTHENTICATORS -> fact == null ? 1 : 0;
             default -> 0;
         };
@@ -124,12 +121,25 @@ final class FactMerger {
         return restrictive.equals(fact.value()) ? 1 : -1;
     }
 
+    /** Ranks a quota. An unset quota, which is inherited, ranks above {@code unlimited} only. */
+    private static long quotaRank(@Nullable Fact fact) {
+        if (fact == null) {
+            return Long.MIN_VALUE + 1;
+        }
+        return fact.value() instanceof Number limit ? -limit.longValue() : Long.MIN_VALUE;
+    }
+
+    /** Keeps those elements of a list, or members of an object, that every version has. */
     private static Fact intersect(Fact winner, List<Version> concurrent) {
-        var common =
-                new ArrayList<Object>(winner.value() instanceof List<?> list ? list : List.of());
+        Object common = winner.value();
         for (Version version : concurrent) {
-            if (version.facts().value(winner.name()) instanceof List<?> list) {
-                common.retainAll(list);
+            Object other = version.facts().value(winner.name());
+            if (common instanceof List<?> list && other instanceof List<?> allowed) {
+                common = list.stream().filter(allowed::contains).toList();
+            } else if (common instanceof Map<?, ?> object && other instanceof Map<?, ?> allowed) {
+                var members = new LinkedHashMap<>(object);
+                members.keySet().retainAll(allowed.keySet());
+                common = members;
             }
         }
         return new Fact(winner.field(), winner.member(), common, 0);

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 /** Management operations for a realm's groups. Thread-safe. */
 public record GroupOperations(OperationExecutor executor) {
     private static final Set<String> IMMUTABLE_FIELDS = Set.of("name");
+    private static final Set<String> MUTABLE_FIELDS = Set.of(Fact.GROUPS, "meta");
 
     /** The built-in group of anonymous clients. It is listed, but neither stored nor editable. */
     private static final GroupRecord ANONYMOUS =
@@ -51,17 +52,16 @@ public record GroupOperations(OperationExecutor executor) {
                 updateOperation(realm, name, current -> data, List.of());
         return executor.submit(
                 (transaction, events) -> {
-                    GroupRecord previous = find(transaction, realm, name);
                     Map<String, Object> view = update.run(transaction, events);
-                    if (data.containsKey(Fact.GROUPS)) {
-                        transaction.limitList(
-                                RecordId.group(realm, previous.name()),
-                                Fact.GROUPS,
-                                previous.groups(),
-                                find(transaction, realm, name).groups());
-                    }
+                    markAssigned(transaction, realm, PrincipalNames.normalize(name), data);
                     return view;
                 });
+    }
+
+    static void markAssigned(
+            RecordTransaction transaction, Uri realm, String name, Map<String, Object> data) {
+        transaction.markAssigned(
+                RecordId.group(realm, name), MUTABLE_FIELDS.stream().filter(data::containsKey));
     }
 
     public CompletionStage<Map<String, Object>> addGroups(

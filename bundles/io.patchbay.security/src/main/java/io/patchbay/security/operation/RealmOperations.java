@@ -12,7 +12,6 @@ import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.definition.UserDefinition;
 import io.patchbay.security.definition.UserRecordBuilder;
 import io.patchbay.security.key.KeyRing;
-import io.patchbay.security.merge.Fact;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.PrincipalNames;
@@ -29,11 +28,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /** Management operations for realms. Thread-safe. */
 public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
@@ -129,9 +126,10 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                 (transaction, events) -> {
                     RealmDefinition definition = readUpdate(transaction, uri, data);
                     RealmRecord realm = SigningKeyProvider.ensureKey(definition.realm());
-                    RealmRecord previous = transaction.realm(uri).orElse(realm);
                     transaction.put(RecordId.realm(uri), realm.toJson());
-                    restrictUnseen(transaction, previous, definition.realm(), data);
+                    transaction.markAssigned(
+                            RecordId.realm(uri),
+                            RealmRecord.FIELDS.stream().filter(data::containsKey));
                     putContents(transaction, events, definition, data, hashes);
                     UnsecuredRealmSources.update(transaction, events, realm, data);
                     events.add(event("updated", uri));
@@ -177,21 +175,17 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
             Map<String, Map<String, Object>> hashes) {
         Uri uri = definition.realm().uri();
         Map<RecordId, Map<String, Object>> records = definition.policyRecords();
-        Set<String> withParents =
-                RequestData.reader(data).get("groups").optionalItems("an array of groups").stream()
-                        .filter(item -> item.has(Fact.GROUPS))
-                        .map(item -> GroupRecord.read(item).name())
-                        .collect(Collectors.toSet());
         for (GroupRecord group : definition.groups()) {
             RecordId id = RecordId.group(uri, group.name());
             String change = transaction.contains(id) ? "updated" : "added";
             events.add(SecurityEvent.of(uri, "group." + change, group.name()));
-            Optional<GroupRecord> previous = transaction.find(id, GroupRecord::read);
             transaction.put(id, group.toJson());
-            if (previous.isPresent() && withParents.contains(group.name())) {
-                transaction.limitList(id, Fact.GROUPS, previous.get().groups(), group.groups());
-            }
             records.remove(id);
+        }
+        for (ConfigReader item :
+                RequestData.reader(data).get("groups").optionalItems("an array of groups")) {
+            GroupOperations.markAssigned(
+                    transaction, uri, GroupRecord.read(item).name(), item.asMap());
         }
         putUsers(transaction, events, uri, data, hashes);
         records.forEach(transaction::put);
@@ -217,41 +211,6 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
             users.upsertOperation(realm, name, item.asMap(), hashes.getOrDefault(name, Map.of()))
                     .run(transaction, events);
         }
-    }
-
-    /** Makes the restrictions of an update win over changes that this node has not received. */
-    private static void restrictUnseen(
-            RecordTransaction transaction,
-            RealmRecord previous,
-            RealmRecord requested,
-            Map<String, Object> data) {
-        RecordId id = RecordId.realm(requested.uri());
-        if (data.containsKey(SIGNING_KEYS)) {
-            transaction.limitList(
-                    id, SIGNING_KEYS, previous.keys().signing(), requested.keys().signing());
-        }
-        if (data.containsKey(Fact.AUTHENTICATORS)) {
-            transaction.limitList(
-                    id,
-                    Fact.AUTHENTICATORS,
-                    List.copyOf(previous.dynamicAuth().authenticators().keySet()),
-                    List.copyOf(requested.dynamicAuth().authenticators().keySet()));
-        }
-        data.forEach(
-                (field, value) -> {
-                    if (isRestriction(field, value)) {
-                        transaction.reassert(id, field);
-                    }
-                });
-    }
-
-    private static boolean isRestriction(String field, @Nullable Object value) {
-        return switch (field) {
-            case Fact.ALLOW_CONNECTIONS, "static_tickets" -> Boolean.FALSE.equals(value);
-            case "security_enabled", "close_on_token_expiry" -> Boolean.TRUE.equals(value);
-            case "authmethods" -> value != null;
-            default -> false;
-        };
     }
 
     /**

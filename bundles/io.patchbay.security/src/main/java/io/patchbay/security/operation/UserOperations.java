@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Management operations for a realm's users. Thread-safe. */
 public record UserOperations(
@@ -51,6 +52,10 @@ public record UserOperations(
     private static final Set<String> IMMUTABLE_FIELDS = Set.of("username", "sso_realm_uri");
     private static final Set<String> DERIVED_FIELDS =
             Set.of("has_password", "has_authorized_keys", "sso_enabled");
+
+    /** The mutable fields that are never stored in an SSO realm. */
+    private static final Set<String> LOCAL_FIELDS =
+            Set.of(Fact.ENABLED, Fact.GROUPS, Fact.ALIASES, "meta");
 
     /** Creates operations that cannot change existing SSO credentials; see {@link #forCaller}. */
     public UserOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
@@ -167,22 +172,7 @@ public record UserOperations(
                 fields.remove("authorized_keys");
             }
             applyUpdate(transaction, realm, name, fields, hash);
-            if (Boolean.FALSE.equals(data.get("enabled"))) {
-                transaction.reassert(RecordId.user(realm, name), "enabled");
-            }
-            UserRecord updated = find(transaction, realm, name);
-            for (String field : List.of(Fact.GROUPS, Fact.ALIASES)) {
-                if (data.containsKey(field)) {
-                    transaction.limitList(
-                            RecordId.user(realm, name),
-                            field,
-                            listField(previous, field),
-                            listField(updated, field));
-                }
-            }
-            if (data.get(Fact.KEYS) instanceof List<?> keys) {
-                limitKeys(transaction, realm, previous, previousKeys, upperCase(keys));
-            }
+            markAssigned(transaction, realm, previous, data);
             events.add(event(realm, "updated", name));
             if (changesCredentials(fields)) {
                 events.add(event(realm, "credentials_changed", name));
@@ -191,16 +181,16 @@ public record UserOperations(
         };
     }
 
-    private void limitKeys(
-            RecordTransaction transaction,
-            Uri realm,
-            UserRecord user,
-            List<String> previous,
-            List<String> requested) {
+    private void markAssigned(
+            RecordTransaction transaction, Uri realm, UserRecord user, Map<String, Object> data) {
+        String name = user.username();
+        transaction.markAssigned(
+                RecordId.user(realm, name), LOCAL_FIELDS.stream().filter(data::containsKey));
         Uri sso = user.ssoRealmUri();
-        if (sso == null || !isProtected(transaction, realm, sso, user.username())) {
-            RecordId owner = RecordId.user(Objects.requireNonNullElse(sso, realm), user.username());
-            transaction.limitList(owner, Fact.KEYS, previous, requested);
+        if (data.containsKey(Fact.KEYS)
+                && (sso == null || !isProtected(transaction, realm, sso, name))) {
+            RecordId owner = RecordId.user(Objects.requireNonNullElse(sso, realm), name);
+            transaction.markAssigned(owner, Stream.of(Fact.KEYS));
         }
     }
 
@@ -222,6 +212,25 @@ public record UserOperations(
                 .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
         boolean setsCredentials = user.hasCredentials() || changesCredentials(data);
         put(transaction, realm, user, passwordHash, setsCredentials);
+        Uri sso = previous.ssoRealmUri();
+        if (sso != null && data.containsKey(Fact.KEYS) && user.user().authorizedKeys().isEmpty()) {
+            removeKeys(transaction, sso, previous.username());
+        }
+    }
+
+    /**
+     * A definition without keys keeps those of the SSO user, so their removal is a step of its own.
+     */
+    private void removeKeys(RecordTransaction transaction, Uri sso, String username) {
+        var builder = new UserRecordBuilder(transaction, "", callerSessionId);
+        transaction
+                .findUser(sso, username)
+                .map(
+                        owner ->
+                                builder.encode(
+                                        sso,
+                                        owner.withCredentials(List.of(), owner.passwordHash())))
+                .ifPresent(value -> transaction.put(RecordId.user(sso, username), value));
     }
 
     /** Returns the stored fields that are valid input for an update. */
@@ -499,7 +508,7 @@ public record UserOperations(
         return new RealmReader(records).user(requireRealm(records, realm), data);
     }
 
-    /** Writes a user. This is the only method that writes to the SSO realm, so it checks access. */
+    /** Writes a user. It precedes every other write to the SSO realm, so it checks access. */
     private void put(
             RecordTransaction transaction,
             Uri realm,

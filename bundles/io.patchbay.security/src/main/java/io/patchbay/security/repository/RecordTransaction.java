@@ -105,14 +105,17 @@ public final class RecordTransaction implements RecordView {
     }
 
     /**
-     * Records a field of a realm or user as changed even if it already had its value. A repeated
-     * revocation then wins over a concurrent change on another node.
+     * Records that a request has assigned fields of a realm, user or group. Their whole values then
+     * compete with the changes that this node has not received, even if nothing changed here.
      */
-    public void reassert(RecordId id, String field) {
-        reassertFacts(id, Set.of(field));
+    public void markAssigned(RecordId id, Stream<String> fields) {
+        reassertFacts(id, fields.map(Fact::assignmentOf).collect(Collectors.toSet()));
     }
 
-    /** Like {@link #reassert(RecordId, String)}, for the presence or absence of list elements. */
+    /**
+     * Records the presence or absence of list elements as changed. A repeated removal then wins
+     * over a concurrent addition on another node.
+     */
     public void reassert(RecordId id, String field, Collection<String> names) {
         reassertFacts(
                 id,
@@ -122,7 +125,9 @@ public final class RecordTransaction implements RecordView {
     }
 
     private void reassertFacts(RecordId id, Set<String> facts) {
-        bytes(id).ifPresent(value -> write(id, writer.put(id, value, facts, false)));
+        if (!facts.isEmpty()) {
+            bytes(id).ifPresent(value -> write(id, writer.put(id, value, facts, false)));
+        }
     }
 
     /** Rejects a record that could not be read again, or that would fail the whole commit. */
@@ -188,16 +193,6 @@ public final class RecordTransaction implements RecordView {
      */
     public void revokeScope(RecordId marker) {
         write(marker, writer.revocationMarker(marker));
-    }
-
-    /**
-     * Treats a list that adds no element as complete, so that it also removes the elements that
-     * this node has not received.
-     */
-    public void limitList(RecordId id, String field, List<?> previous, List<?> requested) {
-        if (previous.containsAll(requested)) {
-            reassertFacts(id, Set.of(Fact.limitOf(field)));
-        }
     }
 
     private void removeParent(RecordId id, byte[] marker) {

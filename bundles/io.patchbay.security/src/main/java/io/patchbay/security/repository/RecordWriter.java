@@ -133,7 +133,8 @@ record RecordWriter(
 
     /**
      * Applies the differences between what the writer saw and wrote, and returns the changed facts.
-     * Pending references and unknown fields, which the writer could not see, are kept.
+     * The writer could not see unknown fields, which are kept, and pending references, which only
+     * an assignment of their field removes.
      */
     private Set<String> update(
             CurrentRecords current,
@@ -143,11 +144,17 @@ record RecordWriter(
             RecordFacts next,
             Set<String> reasserted) {
         current.dropReferences(id, facts, state -> state == Reference.OBSOLETE);
+        List<String> unassigned =
+                seen.names().stream()
+                        .filter(name -> reasserted.contains(Fact.assignmentOf(name)))
+                        .filter(name -> next.get(name) == null)
+                        .toList();
         current.dropReferences(id, seen, state -> state != Reference.CURRENT);
         var changed = new TreeSet<>(seen.names());
         changed.addAll(next.names());
         changed.removeIf(name -> Objects.equals(seen.get(name), next.get(name)));
         changed.addAll(reasserted);
+        changed.addAll(unassigned);
         changed.remove(UserRevision.ID);
         changed.remove(UserRevision.NAME_OWNED_SINCE);
         for (String name : changed) {

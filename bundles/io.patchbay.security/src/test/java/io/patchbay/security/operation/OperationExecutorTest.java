@@ -319,6 +319,27 @@ class OperationExecutorTest {
     }
 
     @Test
+    void removesAllKeysOfSsoUser() {
+        UserOperations master = users.forCaller(1, RealmRecord.MASTER);
+        join(
+                master.add(
+                        REALM,
+                        Map.of(
+                                "username",
+                                "jane",
+                                "sso_realm_uri",
+                                "com.sso",
+                                "password",
+                                "battery staple",
+                                "authorized_keys",
+                                List.of("ab".repeat(32)))));
+
+        assertThat(join(master.update(REALM, "jane", Map.of("authorized_keys", List.of()))))
+                .containsEntry("has_authorized_keys", false)
+                .containsEntry("has_password", true);
+    }
+
+    @Test
     void createsSsoUserInSsoRealm() {
         var data =
                 Map.<String, Object>of(
