@@ -536,6 +536,11 @@ public final class AntiEntropyProtocol {
         if (current == null || !current.isNext(node, page)) {
             return;
         }
+        if (isNeedlessFullCopy(page)) {
+            pendingPull = null;
+            pull(node, null);
+            return;
+        }
         if (!current.isRepair()) {
             mergePage(current, page);
         } else if (!store.isStale(page.context())) {
@@ -551,6 +556,15 @@ public final class AntiEntropyProtocol {
             completePull(current, page);
         }
         pullNext(node);
+    }
+
+    /** A delayed pull can be older than deletions that this replica has received meanwhile. */
+    private boolean isNeedlessFullCopy(Page page) {
+        return page.isFull()
+                && page.number() == 0
+                && replica.isBootstrapped()
+                && !page.purgeHorizon().isEmpty()
+                && store.context().covers(page.purgeHorizon());
     }
 
     private void mergePage(PendingPull current, Page page) {

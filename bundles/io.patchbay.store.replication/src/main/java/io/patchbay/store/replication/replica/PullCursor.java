@@ -54,7 +54,8 @@ final class PullCursor {
             }
         }
         boolean isLast = !recordKeys.hasNext();
-        CausalContext horizon = isLast ? store.purgeHorizon() : CausalContext.EMPTY;
+        CausalContext horizon =
+                isLast || nextPageNumber == 0 ? store.purgeHorizon() : CausalContext.EMPTY;
         return new ReplicationMessage.Page(
                 id,
                 nextPageNumber++,

@@ -108,7 +108,8 @@ public sealed interface ReplicationMessage {
      *
      * @param context the sender's current context
      * @param coveredContext the context that the receiver covers after applying all pages
-     * @param purgeHorizon on the last page, the changes whose tombstones the sender may have purged
+     * @param purgeHorizon on the first and last page, the changes whose tombstones the sender may
+     *     have purged
      * @param isFull whether the pages contain all records, because the receiver is not bootstrapped
      *     or has missed purged tombstones
      */

@@ -391,7 +391,10 @@ final class Simulation {
         losesData = false;
         run(steps, steps * 500);
         for (ReplicationAnomaly anomaly :
-                List.of(ReplicationAnomaly.ROLLBACK, ReplicationAnomaly.MISMATCH)) {
+                List.of(
+                        ReplicationAnomaly.ROLLBACK,
+                        ReplicationAnomaly.STALE,
+                        ReplicationAnomaly.MISMATCH)) {
             HistoryOracle.check(counters.count(anomaly) == 0, "false alarm: %s", anomaly);
         }
     }
