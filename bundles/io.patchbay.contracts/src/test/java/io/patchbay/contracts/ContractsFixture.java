@@ -18,6 +18,7 @@ import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,6 +46,11 @@ final class ContractsFixture implements AutoCloseable {
 
     /** A session of the realm {@code a} that may call and subscribe below one prefix. */
     record Ann(String authid, String prefix) implements Session, SessionPermissions {
+        @Override
+        public DecodeBudget openDecodeBudget(long limit) {
+            return new DecodeBudget(limit);
+        }
+
         Ann(String prefix) {
             this("ann", prefix);
         }

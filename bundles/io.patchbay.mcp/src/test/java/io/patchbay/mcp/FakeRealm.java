@@ -18,6 +18,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -261,6 +262,11 @@ final class FakeRealm implements LocalSessions {
             if (remainingRequests-- <= 0) {
                 throw new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY);
             }
+        }
+
+        @Override
+        public DecodeBudget openDecodeBudget(long limit) {
+            return new DecodeBudget(limit);
         }
 
         @Override

@@ -33,6 +33,7 @@ import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.time.Instant;
 import java.util.Collection;
@@ -112,6 +113,11 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
 
     private record TestSession(long id, Uri realm, Identity identity, RealmFixture realms)
             implements Session {
+        @Override
+        public DecodeBudget openDecodeBudget(long limit) {
+            return new DecodeBudget(limit);
+        }
+
         @Override
         public ConnectionInfo connection() {
             return TestClient.local();

@@ -16,6 +16,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,11 @@ public abstract class InterceptorContract {
 
     /** A session that has every permission. */
     private record Sender(Uri realm) implements Session, SessionPermissions {
+        @Override
+        public DecodeBudget openDecodeBudget(long limit) {
+            return new DecodeBudget(limit);
+        }
+
         @Override
         public long id() {
             return 1;

@@ -1,5 +1,7 @@
 package io.patchbay.wamp;
 
+import io.patchbay.wamp.format.DecodeBudget;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -16,10 +18,13 @@ import java.util.Map;
  * InvalidOptionException} for a value of the wrong type. Unknown attributes are preserved, as the
  * specification requires.
  */
-public final class Dict {
+public final class Dict implements HeapSized {
     public static final Dict EMPTY = new Dict(Map.of());
 
     private final Map<String, Object> entries;
+
+    /** Computed lazily; zero until then. */
+    private int heapSize;
 
     private Dict(Map<String, Object> entries) {
         this.entries = entries;
@@ -60,6 +65,17 @@ public final class Dict {
 
     public boolean isEmpty() {
         return entries.isEmpty();
+    }
+
+    /** Takes linear time on the first call. */
+    @Override
+    public long heapSize() {
+        int size = heapSize;
+        if (size == 0 && !entries.isEmpty()) {
+            size = (int) Math.min(DecodeBudget.sizeOf(entries), Integer.MAX_VALUE);
+            heapSize = size;
+        }
+        return size;
     }
 
     /** Returns whether the key has a non-null value. */

@@ -5,7 +5,7 @@ package io.patchbay.wamp;
  * sends implement {@link ToClient}. Field names follow the specification (Basic Profile,
  * "Messages").
  */
-public sealed interface Message {
+public sealed interface Message extends HeapSized {
     /** Returns the message type code, the first element on the wire. */
     int type();
 
@@ -26,6 +26,55 @@ public sealed interface Message {
             case Yield m -> new Yield(m.request, m.options, m.payload.detach());
             default -> this;
         };
+    }
+
+    /**
+     * Returns the options, details or extra of the message, or an empty dictionary if it has none.
+     */
+    default Dict attributes() {
+        return switch (this) {
+            case Call m -> m.options;
+            case Yield m -> m.options;
+            case Publish m -> m.options;
+            case Result m -> m.details;
+            case Invocation m -> m.details;
+            case Event m -> m.details;
+            case Error m -> m.details;
+            case Hello m -> m.details;
+            case Welcome m -> m.details;
+            case Abort m -> m.details;
+            case Challenge m -> m.extra;
+            case Authenticate m -> m.extra;
+            case Goodbye m -> m.details;
+            case Subscribe m -> m.options;
+            case Unsubscribed m -> m.details;
+            case Cancel m -> m.options;
+            case Register m -> m.options;
+            case Unregistered m -> m.details;
+            case Interrupt m -> m.options;
+            default -> Dict.EMPTY;
+        };
+    }
+
+    @Override
+    default long heapSize() {
+        long text =
+                switch (this) {
+                    case Call m -> m.procedure.heapSize();
+                    case Publish m -> m.topic.heapSize();
+                    case Error m -> m.error.heapSize();
+                    case Hello m -> m.realm.heapSize();
+                    case Abort m -> m.reason.heapSize();
+                    case Goodbye m -> m.reason.heapSize();
+                    case Subscribe m -> m.topic.heapSize();
+                    case Register m -> m.procedure.heapSize();
+                    case Challenge m -> 2L * m.method.length();
+                    case Authenticate m -> 2L * m.signature.length();
+                    default -> 0;
+                };
+        return text
+                + attributes().heapSize()
+                + (this instanceof WithPayload m ? m.payload().heapSize() : 0);
     }
 
     /** A message that a client may send. */

@@ -1,6 +1,7 @@
 package io.patchbay.wamp;
 
 import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
@@ -22,7 +23,7 @@ import java.util.function.Function;
  * until the call that delivered it returns. Call {@link #detach()} before storing it or passing it
  * to another thread. A detached payload is immutable and can be shared.
  */
-public final class Payload {
+public final class Payload implements HeapSized {
     public static final Payload EMPTY =
             new Payload(null, new byte[0], 0, 0, 0, List.of(), Map.of());
 
@@ -110,6 +111,7 @@ public final class Payload {
     }
 
     /** Returns the estimated heap size in bytes. Takes linear time for decoded values. */
+    @Override
     public long heapSize() {
         return format == null && count > 0
                 ? DecodeBudget.sizeOf(args) + DecodeBudget.sizeOf(kwargs)
@@ -152,6 +154,43 @@ public final class Payload {
         reader.hasNext();
         reader.beginMap();
         return reader.hasNext();
+    }
+
+    /**
+     * Returns the values, and charges those that have to be decoded to the budget.
+     *
+     * @throws DecodeLimitException if the budget is exceeded
+     */
+    public DecodedPayload decode(DecodeBudget budget) {
+        return decode(budget, Format::newReader);
+    }
+
+    /**
+     * Like {@link #decode(DecodeBudget)}, for callers that decode many payloads.
+     *
+     * @param readers returns a reader for a format, which is used exclusively during this call
+     */
+    public DecodedPayload decode(DecodeBudget budget, Function<Format, ValueReader> readers) {
+        if (format == null) {
+            return values();
+        }
+        budget.reserveAhead(length);
+        ValueReader reader = readers.apply(format);
+        reader.resetToTail(bytes, offset, length, count);
+        List<Object> list = reader.hasNext() ? reader.readList(budget) : List.of();
+        return new DecodedPayload(list, reader.hasNext() ? reader.readMap(budget) : Map.of());
+    }
+
+    /**
+     * Returns the values of a payload that was created from values.
+     *
+     * @throws IllegalStateException if the payload is encoded; use {@link #decode(DecodeBudget)}
+     */
+    public DecodedPayload values() {
+        if (format != null) {
+            throw new IllegalStateException("the payload is encoded");
+        }
+        return new DecodedPayload(args, kwargs);
     }
 
     /**

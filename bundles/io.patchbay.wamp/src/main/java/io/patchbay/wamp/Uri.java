@@ -10,7 +10,7 @@ import java.util.HexFormat;
  * <p>An instance can hold any string, so that the router can respond to an invalid URI with ERROR;
  * use {@link #isValid} to validate it. Specification: Basic Profile, "URIs".
  */
-public final class Uri implements Comparable<Uri> {
+public final class Uri implements Comparable<Uri>, HeapSized {
     /** The maximum number of characters in a topic or procedure that the router accepts. */
     public static final int MAX_LENGTH = 1024;
 
@@ -169,6 +169,11 @@ public final class Uri implements Comparable<Uri> {
         return Character.isHighSurrogate(text.charAt(index))
                 ? index + 1 < text.length() && Character.isLowSurrogate(text.charAt(index + 1))
                 : index > 0 && Character.isHighSurrogate(text.charAt(index - 1));
+    }
+
+    @Override
+    public long heapSize() {
+        return 2L * text.length();
     }
 
     /** Compares URIs lexicographically. Hash maps use this order for colliding keys. */

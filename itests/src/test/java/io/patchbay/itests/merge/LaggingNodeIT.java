@@ -27,6 +27,7 @@ import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -418,7 +419,12 @@ class LaggingNodeIT {
             Identity identity,
             ConnectionInfo connection,
             SessionPermissions permissions)
-            implements Session {}
+            implements Session {
+        @Override
+        public DecodeBudget openDecodeBudget(long limit) {
+            return new DecodeBudget(limit);
+        }
+    }
 
     private void call(String procedure, Map<String, Object> arguments) {
         var identity = new Identity("root", Identity.TRUSTED, "local", "test", Dict.EMPTY);

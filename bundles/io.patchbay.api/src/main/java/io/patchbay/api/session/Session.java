@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -27,6 +28,19 @@ public interface Session {
 
     /** Returns the session's permissions under the current grants. */
     SessionPermissions permissions();
+
+    /**
+     * Opens a budget for decoding the data of this session. It draws on the memory of the session's
+     * realm until the budget is closed or the session ends.
+     *
+     * @param limit the maximum decoded size in bytes
+     */
+    DecodeBudget openDecodeBudget(long limit);
+
+    /** Like {@link #openDecodeBudget(long)}, with {@link DecodeBudget#DEFAULT_LIMIT_BYTES}. */
+    default DecodeBudget openDecodeBudget() {
+        return openDecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES);
+    }
 
     /** Describes a request of this session for {@link SessionPermissions#check}. */
     default AuthorizationRequest authorizationRequest(

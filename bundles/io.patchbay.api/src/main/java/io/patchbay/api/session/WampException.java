@@ -2,9 +2,15 @@ package io.patchbay.api.session;
 
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueKind;
+import io.patchbay.wamp.format.ValueReader;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
@@ -16,6 +22,7 @@ public final class WampException extends RuntimeException {
     /** The URI of the ERROR for a message whose interceptor threw or left an invalid payload. */
     public static final Uri INTERCEPTOR_FAILED = Uri.of("bondy.error.interceptor_failed");
 
+    private static final int MAX_TEXT_PAYLOAD_BYTES = 64 << 10;
     private static final long serialVersionUID = 1;
 
     private final transient Uri error;
@@ -25,6 +32,13 @@ public final class WampException extends RuntimeException {
         super(error.toString());
         this.error = error;
         this.payload = payload;
+    }
+
+    /** Returns the error for a message that cannot be decoded within its budget. */
+    public static WampException of(DecodeLimitException cause) {
+        return new WampException(
+                cause.isTemporary() ? WampError.UNAVAILABLE : WampError.PAYLOAD_SIZE_EXCEEDED,
+                Payload.of(String.valueOf(cause.getMessage())));
     }
 
     /**
@@ -46,5 +60,25 @@ public final class WampException extends RuntimeException {
 
     public Payload payload() {
         return payload;
+    }
+
+    /**
+     * Returns the first argument if it is a string, which by convention explains the error. Returns
+     * an empty string otherwise, and for an encoded payload of more than 64 KiB.
+     */
+    public String text() {
+        Format format = payload.format();
+        if (format == null) {
+            List<Object> args = payload.values().args();
+            return !args.isEmpty() && args.getFirst() instanceof String text ? text : "";
+        }
+        if (payload.length() > MAX_TEXT_PAYLOAD_BYTES) {
+            return "";
+        }
+        ValueReader reader = format.newReader();
+        reader.resetToTail(payload.bytes(), payload.offset(), payload.length(), payload.count());
+        reader.hasNext();
+        reader.beginList();
+        return reader.hasNext() && reader.peek() == ValueKind.STRING ? reader.readString() : "";
     }
 }

@@ -13,6 +13,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 /** The base of the sessions whose client is a bundle in this process. */
 abstract class InProcessSession implements Session, SessionOutput {
@@ -61,6 +62,11 @@ abstract class InProcessSession implements Session, SessionOutput {
     @Override
     public ConnectionInfo connection() {
         return session.connection();
+    }
+
+    @Override
+    public DecodeBudget openDecodeBudget(long limit) {
+        return session.openDecodeBudget(limit);
     }
 
     @Override

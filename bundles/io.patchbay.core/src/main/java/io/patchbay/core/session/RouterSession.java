@@ -124,6 +124,11 @@ public final class RouterSession implements Session, FlowControlled {
         return authorization.permissions();
     }
 
+    @Override
+    public DecodeBudget openDecodeBudget(long limit) {
+        return memory.account().openDecodeBudget(limit);
+    }
+
     /** Returns the accounting of the session's memory. */
     public SessionMemory memory() {
         return memory;

@@ -7,6 +7,7 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,11 @@ import java.util.List;
 /** A session that may call every procedure except those whose URI ends with the denied suffix. */
 record StubCaller(Uri realm, Identity identity, String deniedSuffix)
         implements Session, SessionPermissions {
+    @Override
+    public DecodeBudget openDecodeBudget(long limit) {
+        return new DecodeBudget(limit);
+    }
+
     static final long ID = 4711;
 
     @Override

@@ -18,12 +18,14 @@ import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.uri.UriPatterns;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -150,6 +152,11 @@ record AuthorizeProcedure(
     /** The session that plug-ins are asked about. It has no client. */
     private record CheckedSession(Uri realm, Identity identity, SessionPermissions permissions)
             implements Session {
+        @Override
+        public DecodeBudget openDecodeBudget(long limit) {
+            return NodeMemory.SHARED.realm(realm()).openDecodeBudget("an authorizer", limit);
+        }
+
         @Override
         public long id() {
             return 0;

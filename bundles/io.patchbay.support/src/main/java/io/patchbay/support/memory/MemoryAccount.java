@@ -1,6 +1,7 @@
 package io.patchbay.support.memory;
 
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +77,32 @@ public final class MemoryAccount {
      * @return false if nothing was added; the caller must refuse the request
      */
     public boolean tryReserve(long more, Use use) {
-        if (bytes + more <= threshold(use)) {
+        if (bytes + more <= threshold(use) && budget.nodeHasRoom(bytes + more, more)) {
             return reserve(more);
         }
         report(PressureAction.REFUSE);
         return false;
+    }
+
+    /**
+     * Opens a budget for decoded values that draws on this account until it is closed.
+     *
+     * @param limit the maximum decoded size
+     */
+    public DecodeBudget openDecodeBudget(long limit) {
+        return new DecodeBudget(
+                limit,
+                new DecodeBudget.Account() {
+                    @Override
+                    public boolean tryReserve(long more) {
+                        return MemoryAccount.this.tryReserve(more, Use.TRAFFIC);
+                    }
+
+                    @Override
+                    public void release(long less) {
+                        adjust(-less);
+                    }
+                });
     }
 
     /**

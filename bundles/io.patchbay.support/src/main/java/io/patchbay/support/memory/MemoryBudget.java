@@ -1,6 +1,7 @@
 package io.patchbay.support.memory;
 
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,6 +111,16 @@ public sealed class MemoryBudget permits RealmMemory {
         return new MemoryAccount(this, owner, null);
     }
 
+    /**
+     * Opens a budget for decoded values that no session or request owns. It must be closed.
+     *
+     * @param owner names the decoder in the log
+     * @param limit the maximum decoded size
+     */
+    public DecodeBudget openDecodeBudget(Object owner, long limit) {
+        return openUnsheddable(owner).openDecodeBudget(limit);
+    }
+
     /** Returns the size above which accounts are shed. */
     public long limit() {
         return limit.getAsLong();
@@ -173,6 +184,20 @@ public sealed class MemoryBudget permits RealmMemory {
         long overshoot = Math.min(active + more, max) + yetToBeFreed - max;
         long tolerance = size <= SMALL_ACCOUNT_BYTES ? max : max / 4;
         return size <= max && overshoot <= tolerance;
+    }
+
+    /**
+     * Returns whether the node lets an account grow to that size. The guarantees of many realms add
+     * up to more than the node has, and shedding frees neither decoded values nor unsheddable
+     * accounts.
+     */
+    boolean nodeHasRoom(long size, long more) {
+        if (size <= SMALL_ACCOUNT_BYTES || isReserve()) {
+            return true;
+        }
+        return parent == null
+                ? used() + more - limit() <= limit() / 4
+                : parent.nodeHasRoom(size, more);
     }
 
     private boolean isReserve() {

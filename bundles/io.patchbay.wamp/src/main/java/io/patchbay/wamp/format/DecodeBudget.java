@@ -4,19 +4,25 @@ import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.util.List;
+import java.util.Collection;
 import java.util.Map;
-import java.util.function.LongPredicate;
 
 /**
- * Limits the estimated heap size of the objects decoded from one document. The encoded length is
- * not a sufficient limit, because one byte can decode to a map. Not thread-safe.
+ * Limits the estimated heap size of decoded objects, and charges them to a memory account until it
+ * is closed. The encoded length is not a sufficient limit, because one byte can decode to a map.
+ *
+ * <p>For the data of a client, obtain a budget from its session or HTTP request, and keep it open
+ * while the decoded values are in use. The first {@link #ALLOWANCE_BYTES} are not charged, so a
+ * small document takes no lock and is never refused. Not thread-safe.
  */
-public final class DecodeBudget {
+public final class DecodeBudget implements AutoCloseable {
     /**
      * The default limit in bytes: an eighth of the heap up to 2 GiB, and a sixteenth of the rest.
      */
     public static final long DEFAULT_LIMIT_BYTES = defaultLimit(Runtime.getRuntime().maxMemory());
+
+    /** The size in bytes from which a budget draws on its account. */
+    public static final int ALLOWANCE_BYTES = 4096;
 
     private static final int REFERENCE_BYTES = 8;
     private static final int NUMBER_BYTES = 24;
@@ -24,28 +30,44 @@ public final class DecodeBudget {
     private static final int LIST_BYTES = 80;
     private static final int MAP_BYTES = 136;
     private static final int ENTRY_BYTES = 48;
-    private static final int RESERVATION_STEP_BYTES = 4096;
+
+    /** Reserving this fraction in advance keeps the number of reservations logarithmic. */
+    private static final int ADVANCE_DIVISOR = 16;
 
     private final long limit;
-    private final LongPredicate reservation;
+    private final Account account;
     private long used;
     private long reserved;
 
-    /** Creates a budget with the default limit. */
+    /** The memory that a budget shares with others. All sizes are in bytes. */
+    public interface Account {
+        /** Reserves memory, or returns {@code false} and reserves nothing. */
+        boolean tryReserve(long bytes);
+
+        /**
+         * Returns reserved memory. By default, it stays reserved until the account's owner ends.
+         */
+        default void release(long bytes) {}
+    }
+
+    /** Creates a budget with the default limit and no account, for data that no client controls. */
     public DecodeBudget() {
-        this(DEFAULT_LIMIT_BYTES, bytes -> true);
+        this(DEFAULT_LIMIT_BYTES);
+    }
+
+    /** Creates a budget without an account, with a limit in bytes. */
+    public DecodeBudget(long limit) {
+        this(limit, bytes -> true);
     }
 
     /**
-     * Creates a budget that also draws on memory shared with other documents.
+     * Creates a budget that draws on an account.
      *
      * @param limit the maximum decoded size in bytes
-     * @param reservation called with each additional amount of at least 4 KiB; returns false to
-     *     stop decoding
      */
-    public DecodeBudget(long limit, LongPredicate reservation) {
+    public DecodeBudget(long limit, Account account) {
         this.limit = limit;
-        this.reservation = reservation;
+        this.account = account;
     }
 
     private static long defaultLimit(long heapBytes) {
@@ -55,7 +77,7 @@ public final class DecodeBudget {
     /** Returns the estimated heap size in bytes of a decoded value, including its elements. */
     public static long sizeOf(@Nullable Object value) {
         long bytes = shallowSizeOf(value);
-        if (value instanceof List<?> list) {
+        if (value instanceof Collection<?> list) {
             for (Object element : list) {
                 bytes += sizeOf(element);
             }
@@ -75,14 +97,42 @@ public final class DecodeBudget {
     public void charge(long bytes) {
         used += bytes;
         if (used > limit) {
-            throw new DecodeLimitException(used);
+            throw DecodeLimitException.tooLarge(limit);
         }
-        if (used - reserved >= RESERVATION_STEP_BYTES) {
-            if (!reservation.test(used - reserved)) {
-                throw new DecodeLimitException(used);
+        if (used - reserved >= ALLOWANCE_BYTES) {
+            reserveAhead(reserved / ADVANCE_DIVISOR);
+        }
+    }
+
+    /**
+     * Reserves memory that later charges will use, because a string is charged only after it has
+     * been allocated.
+     *
+     * @throws DecodeLimitException if the account refuses the bytes
+     */
+    public void reserveAhead(long bytes) {
+        long more = used + bytes - reserved;
+        if (more >= ALLOWANCE_BYTES) {
+            if (!account.tryReserve(more)) {
+                throw DecodeLimitException.refused(used + bytes);
             }
-            reserved = used;
+            reserved += more;
         }
+    }
+
+    /** Returns the bytes that have been charged. */
+    public long usedBytes() {
+        return used;
+    }
+
+    /** Returns the reserved memory to the account, and leaves the budget empty. Idempotent. */
+    @Override
+    public void close() {
+        if (reserved > 0) {
+            account.release(reserved);
+        }
+        reserved = 0;
+        used = 0;
     }
 
     /** Charges a value without its elements; see {@link #charge}. */
@@ -103,7 +153,7 @@ public final class DecodeBudget {
                     case BigInteger number -> STRING_BYTES + NUMBER_BYTES + number.bitLength() / 8L;
                     case BigDecimal number -> (long) STRING_BYTES + number.precision();
                     case Number number -> NUMBER_BYTES;
-                    case List<?> list -> LIST_BYTES;
+                    case Collection<?> list -> LIST_BYTES;
                     case Map<?, ?> map -> MAP_BYTES;
                     case null, default -> 0;
                 };

@@ -4,7 +4,28 @@ package io.patchbay.wamp.format;
 public final class DecodeLimitException extends MalformedDocumentException {
     private static final long serialVersionUID = 1;
 
-    DecodeLimitException(long bytes) {
-        super("the decoded document needs too much memory (at least " + bytes + " bytes)");
+    private final boolean isTemporary;
+
+    private DecodeLimitException(String message, boolean isTemporary) {
+        super(message);
+        this.isTemporary = isTemporary;
+    }
+
+    static DecodeLimitException tooLarge(long limit) {
+        return new DecodeLimitException(
+                "the decoded values need too much memory: the limit is " + limit + " bytes", false);
+    }
+
+    static DecodeLimitException refused(long bytes) {
+        return new DecodeLimitException(
+                "memory limit reached: the budget has no room for "
+                        + bytes
+                        + " bytes of decoded values",
+                true);
+    }
+
+    /** Returns whether the account had no room, so that the same document may succeed later. */
+    public boolean isTemporary() {
+        return isTemporary;
     }
 }
