@@ -124,7 +124,6 @@ public final class Router {
         settings.close();
         localLoopWatch.close();
         localLoop.stopAndAwait();
-        context.loops().all().forEach(LoopState::releaseMemory);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -4,7 +4,9 @@ import io.patchbay.json.Json;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.memory.SizeEstimator;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -34,6 +36,7 @@ final class Trace {
     static final String NOT_EXPLAINED = "(too many decisions to explain; narrow the filter)";
     private static final Duration RETENTION = Duration.ofMinutes(1);
     private static final int MAX_DECODED_BYTES = 8192;
+    private static final int MAX_HEAP_BYTES = 256 << 10;
     private static final int MAX_TEXT_LENGTH = 1024;
 
     /** Identifies this part of the trace in cursors. */
@@ -128,7 +131,7 @@ final class Trace {
 
     private static String describe(Payload payload) {
         try {
-            Payload decoded = payload.decoded();
+            DecodedPayload decoded = payload.decode(new DecodeBudget(MAX_HEAP_BYTES));
             String text =
                     json(decoded.args())
                             + (decoded.kwargs().isEmpty() ? "" : " " + json(decoded.kwargs()));

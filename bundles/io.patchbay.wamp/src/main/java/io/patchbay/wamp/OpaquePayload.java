@@ -55,7 +55,7 @@ public final class OpaquePayload {
         }
         Format format = payload.format();
         if (format == null) {
-            List<Object> args = payload.args();
+            List<Object> args = payload.values().args();
             return args.size() == 1 && args.getFirst() instanceof byte[] bytes ? bytes : null;
         }
         ValueReader reader = format.newReader();

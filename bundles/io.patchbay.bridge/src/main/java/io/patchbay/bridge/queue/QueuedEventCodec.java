@@ -7,6 +7,7 @@ import io.patchbay.support.journal.ValueCodec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,10 +57,10 @@ public final class QueuedEventCodec {
             long timestamp = buffer.getLong();
             long publication = buffer.getLong();
             String topic = readString(buffer);
-            Dict details = ValueCodec.readDict(buffer);
+            Dict details = ValueCodec.readDict(buffer, new DecodeBudget());
             String id = details.isEmpty() ? null : details.string(ID_DETAIL);
             Dict others = id == null ? details : details.without(ID_DETAIL);
-            Payload payload = ValueCodec.readPayload(buffer, formats::require);
+            Payload payload = ValueCodec.readPayload(buffer, formats::require, new DecodeBudget());
             return Optional.of(new QueuedEvent(id, topic, publication, timestamp, others, payload));
         } catch (SerializerUnavailableException e) {
             throw new IOException(e.getMessage(), e);

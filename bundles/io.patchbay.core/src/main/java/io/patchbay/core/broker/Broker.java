@@ -8,6 +8,7 @@ import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.EncodedEvent;
@@ -358,6 +359,10 @@ public final class Broker {
                         session, Message.PUBLISH, received.request(), received.topic(), isSilent);
         PublishOptions options = authorizeAndParse(validator, received);
         if (options == null) {
+            return;
+        }
+        if (!policy.handOffMemory().admits(received)) {
+            validator.reject(WampError.UNAVAILABLE, HandOffMemory.EXHAUSTED);
             return;
         }
         Publish message = validator.interceptOrReject(received);

@@ -8,6 +8,7 @@ import io.patchbay.support.journal.ValueCodec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 
 import java.nio.ByteBuffer;
@@ -40,11 +41,13 @@ public record HistoryEvent(Dict details, Payload payload) {
      *
      * @param formats returns the format with a name, or throws if it is not installed
      */
-    public static HistoryEvent decode(LoggedEvent event, Function<String, Format> formats) {
+    public static HistoryEvent decode(
+            LoggedEvent event, Function<String, Format> formats, DecodeBudget budget) {
         var buffer = ByteBuffer.wrap(event.body());
         buffer.position(Long.BYTES + Integer.BYTES + buffer.getInt(Long.BYTES));
         return new HistoryEvent(
-                ValueCodec.readDict(buffer), ValueCodec.readPayload(buffer, formats));
+                ValueCodec.readDict(buffer, budget),
+                ValueCodec.readPayload(buffer, formats, budget));
     }
 
     /** Returns whether the session would receive the event as a subscriber. Thread-safe. */
@@ -70,7 +73,8 @@ public record HistoryEvent(Dict details, Payload payload) {
     private static SubscriberFilter audienceOf(LoggedEvent event) {
         var buffer = ByteBuffer.wrap(event.body());
         long excludedSession = buffer.getLong();
-        Dict lists = ValueCodec.readDict(buffer);
+        // The lists were within the limit of options, and one thread reads all logs.
+        Dict lists = ValueCodec.readDict(buffer, new DecodeBudget());
         return (lists.isEmpty() ? SubscriberFilter.ALL : SubscriberFilter.of(lists))
                 .excluding(excludedSession);
     }

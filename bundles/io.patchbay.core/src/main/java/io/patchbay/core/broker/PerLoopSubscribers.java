@@ -22,6 +22,9 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
     private @Nullable Subscriber[] subscribers = new Subscriber[1];
     private int size;
 
+    /** The refused events that have not been reported. Guarded by this. */
+    private int refusedEvents;
+
     PerLoopSubscribers(LoopState loopState) {
         this.loopState = loopState;
     }
@@ -82,6 +85,24 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
                 return Objects.requireNonNull(subscribers[remaining]).state;
             }
         };
+    }
+
+    /** Reports an event that found no room in the event loop's queue as dropped. Thread-safe. */
+    synchronized void onEventRefused() {
+        if (refusedEvents++ == 0) {
+            loopState.loop().execute(this::reportRefusedEvents);
+        }
+    }
+
+    private void reportRefusedEvents() {
+        int count;
+        synchronized (this) {
+            count = refusedEvents;
+            refusedEvents = 0;
+        }
+        for (int i = 0; i < size; i++) {
+            Objects.requireNonNull(subscribers[i]).session.queue().onEventsDropped(count);
+        }
     }
 
     /** Delivers an event to all subscribers at once. */

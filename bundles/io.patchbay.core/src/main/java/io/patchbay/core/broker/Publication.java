@@ -5,18 +5,19 @@ import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.runtime.FanOutQueue;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Event;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +27,12 @@ import java.util.function.Consumer;
  * A publication being dispatched to its matching subscriptions. Confined to the publisher's event
  * loop, except for {@link #isEligible}, which is thread-safe.
  */
-final class Publication implements Consumer<Subscription> {
+final class Publication implements Consumer<Subscription>, HeapSized {
     /** An event for more subscribers of one subscription is delivered in batches. */
     static final int MAX_INLINE_SUBSCRIBERS = 4 * IncrementalTaskQueue.BATCH_SIZE;
 
     /** The estimated size of a queued event without its topic, options and payload. */
-    private static final int QUEUED_EVENT_BYTES = 512;
+    private static final int QUEUED_EVENT_BYTES = 256;
 
     final long id;
     private final FlowControlled publisher;
@@ -44,6 +45,7 @@ final class Publication implements Consumer<Subscription> {
     private final Dict details;
     private Payload payload;
     private boolean isDetached;
+    private long heapSize;
     private @Nullable Dict detailsWithTopic;
 
     /** The remote realms to forward the event to. */
@@ -105,34 +107,41 @@ final class Publication implements Consumer<Subscription> {
         var message = new Event(subscription.id(), id, details(subscription.match()), eventPayload);
         String shardKey = resourceKey == null ? null : subscription.shardOf(resourceKey);
         var event = new EncodedEvent(message, shardKey);
-        int bytes =
-                eventPayload.length()
-                        + (isSameLoop || details.isEmpty()
-                                ? 0
-                                : (int) DecodeBudget.sizeOf(details.asMap()));
-        long heldBytes = isLarge ? heldBytes() : 0;
         for (PerLoopSubscribers target : targets) {
             FanOutQueue queue = target.loopState.fanOuts();
-            Runnable delivery;
-            if (isLarge && queue.accepts(heldBytes)) {
-                var fanOut = new QueuedFanOut(subscription, target, event, this);
-                delivery = queue.submit(fanOut, (int) heldBytes, publisher);
-            } else {
-                delivery = () -> target.deliver(event, this);
-            }
-            if (isQueued) {
-                target.loopState.enqueue(publisher, bytes, delivery);
-            } else {
-                target.loopState.run(publisher, bytes, delivery);
+            boolean isBatched = isLarge && queue.accepts(this);
+            boolean isAccepted =
+                    isBatched
+                            ? queue.submit(
+                                    new QueuedFanOut(subscription, target, event, this),
+                                    publisher,
+                                    task -> handOff(target, task))
+                            : handOff(target, () -> target.deliver(event, this));
+            if (!isAccepted) {
+                target.onEventRefused();
+                trace.step(TraceStep.Kind.DROPPED, HandOffMemory.EXHAUSTED);
             }
         }
     }
 
-    private long heldBytes() {
-        return QUEUED_EVENT_BYTES
-                + 2L * topic.toString().length()
-                + DecodeBudget.sizeOf(options.asMap())
-                + payload.heapSize();
+    private boolean handOff(PerLoopSubscribers target, Runnable delivery) {
+        return isQueued
+                ? target.loopState.tryEnqueue(publisher, this, delivery)
+                : target.loopState.tryRun(publisher, this, delivery);
+    }
+
+    @Override
+    public long heapSize() {
+        if (heapSize == 0) {
+            heapSize =
+                    QUEUED_EVENT_BYTES
+                            + topic.heapSize()
+                            + options.heapSize()
+                            + details.heapSize()
+                            + filter.heapSize()
+                            + payload.heapSize();
+        }
+        return heapSize;
     }
 
     /** Sets the targets of {@link #forward}. The array is not modified. */
@@ -223,7 +232,7 @@ final class Publication implements Consumer<Subscription> {
                         filter,
                         deadline,
                         options.retainMode(),
-                        EventSizeEstimator.of(message));
+                        RetainedEvent.encodedSizeOf(message));
         return event.isTombstone() ? event.toTombstone() : event;
     }
 

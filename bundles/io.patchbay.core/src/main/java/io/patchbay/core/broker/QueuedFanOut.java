@@ -34,6 +34,11 @@ final class QueuedFanOut implements FanOutQueue.FanOut {
     }
 
     @Override
+    public long heapSize() {
+        return publication.heapSize();
+    }
+
+    @Override
     public void deliverTo(FanOutQueue.Receiver receiver) {
         Subscriber subscriber = ((BrokerSession) receiver).subscriptions().get(subscription.id());
         if (subscriber == null || subscriber.subscription != subscription) {

@@ -4,6 +4,7 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Event;
 import io.patchbay.wamp.Message.Publish;
@@ -34,7 +35,18 @@ record RetainedEvent(
         SubscriberFilter filter,
         long deadline,
         RetainMode mode,
-        long bytes) {
+        long bytes)
+        implements HeapSized {
+    private static final long EVENT_OVERHEAD_BYTES = 256;
+    private static final int INDEX_BYTES = 256;
+
+    /** Returns the size that counts towards the retention limits of a realm. */
+    static long encodedSizeOf(Publish message) {
+        return EVENT_OVERHEAD_BYTES
+                + message.topic().toString().length()
+                + SizeEstimator.encodedSizeOf(message.options().asMap())
+                + SizeEstimator.encodedSize(message.payload());
+    }
 
     /** Returns whether the event has an eligible or exclude list. */
     boolean isFiltered() {
@@ -57,8 +69,7 @@ record RetainedEvent(
     /** Returns the entry that is never delivered, but still replaces what this event replaces. */
     RetainedEvent toTombstone() {
         long filterBytes = isFiltered() ? SizeEstimator.encodedSizeOf(filter.options()) : 0;
-        long size =
-                EventSizeEstimator.EVENT_OVERHEAD_BYTES + topic.toString().length() + filterBytes;
+        long size = EVENT_OVERHEAD_BYTES + topic.toString().length() + filterBytes;
         return new RetainedEvent(
                 topic,
                 publication,
@@ -119,8 +130,13 @@ record RetainedEvent(
         return new Event(subscription.id(), publication, eventDetails, payload);
     }
 
-    /** Returns the size that is charged to the memory budget. */
-    long heapSize() {
-        return EventSizeEstimator.heapSize(bytes, details, filter);
+    @Override
+    public long heapSize() {
+        return EVENT_OVERHEAD_BYTES
+                + INDEX_BYTES
+                + topic.heapSize()
+                + details.heapSize()
+                + filter.heapSize()
+                + payload.heapSize();
     }
 }

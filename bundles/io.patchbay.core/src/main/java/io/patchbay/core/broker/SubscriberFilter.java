@@ -6,8 +6,10 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.AuthNameList;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,8 +27,11 @@ import java.util.Set;
  * @param lists one list per option; a subscriber must pass all of them
  * @param excludedSession the ID of a session that is excluded regardless of the lists, or 0
  */
-public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
+public record SubscriberFilter(List<FilterList> lists, long excludedSession) implements HeapSized {
     static final SubscriberFilter ALL = new SubscriberFilter(List.of(), 0);
+
+    /** The size of an entry in a hash set, without its value. */
+    private static final int SET_ENTRY_BYTES = 40;
 
     /**
      * One eligible or exclude list.
@@ -110,6 +115,22 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
         return Arrays.stream(Attribute.values())
                 .anyMatch(
                         by -> option.equals(by.excludeOption) || option.equals(by.eligibleOption));
+    }
+
+    @Override
+    public long heapSize() {
+        long bytes = 0;
+        for (FilterList list : lists) {
+            bytes +=
+                    sizeOf(list.sessions)
+                            + sizeOf(list.names.names())
+                            + sizeOf(list.names.lowerCaseNames());
+        }
+        return bytes;
+    }
+
+    private static long sizeOf(Set<?> set) {
+        return DecodeBudget.sizeOf(set) + (long) SET_ENTRY_BYTES * set.size();
     }
 
     /** Returns the lists as PUBLISH options. */

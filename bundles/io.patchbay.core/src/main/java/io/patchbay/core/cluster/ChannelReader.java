@@ -19,6 +19,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.ByteArrayAccess;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -200,7 +201,7 @@ final class ChannelReader {
             if (realm != null) {
                 ValueReader body = format.newReader();
                 body.reset(data, bodyOffset, bodyLength);
-                Dict details = Dict.of(body.readMap());
+                Dict details = Dict.of(body.readMap(new DecodeBudget()));
                 remoteCallers.add(new RemoteCallerSession(channel, realm, session, details));
             }
             return;

@@ -75,29 +75,50 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
     }
 
     /**
+     * Passes an event to the channel's event loop. Runs on the publisher's.
+     *
+     * @param isOrdered whether to queue the event behind those of all publishers
+     */
+    void handOff(RouterSession publisher, Publish event, boolean isOrdered) {
+        Runnable task = () -> publish(publisher, event);
+        boolean isAccepted =
+                isOrdered
+                        ? session.loopState().tryEnqueue(publisher, event, task)
+                        : session.tryHandOff(publisher, event, task);
+        if (!isAccepted) {
+            drop(event);
+        }
+    }
+
+    /**
      * Forwards an event, or drops it if the channel is closed or overloaded, or the event is too
      * large.
      */
-    void publish(RouterSession publisher, Publish event) {
-        int bytes = event.payload().length();
+    private void publish(RouterSession publisher, Publish event) {
+
         if (channel.peerNode.isClosed()
-                || session.queue().offer(Kind.FORWARDED_EVENT, bytes, publisher).isRefused()
+                || session.queue().offer(Kind.FORWARDED_EVENT, event, publisher).isRefused()
                 || !channel.writer.send(
                         FrameType.EVENT, realm.clusterName(), publisher.id(), event)) {
-            PeerChannel control = channel.peerNode.channel(0);
-            if (control != null && Broker.toRetainOnly(event) != null) {
-                control.retainedEvents.onDropped(realm);
-            }
-            channel.peerNode.onEventDropped(channel.counters(), realm);
-            realm.policy().monitor().onDropped();
-            RequestTrace.ofForwarded(realm.policy(), event)
-                    .nodeStep(
-                            TraceStep.Kind.DROPPED,
-                            peerNode(),
-                            "the channel is closed or overloaded, or the event is too large");
+            drop(event);
         } else {
             session.queue().onQueued(event.payload());
         }
+    }
+
+    /** Counts a lost event, and has the peer repair it if it is retained. Thread-safe. */
+    private void drop(Publish event) {
+        PeerChannel control = channel.peerNode.channel(0);
+        if (control != null && Broker.toRetainOnly(event) != null) {
+            control.retainedEvents.onDropped(realm);
+        }
+        channel.peerNode.onEventDropped(channel.counters(), realm);
+        realm.policy().monitor().onDropped();
+        RequestTrace.ofForwarded(realm.policy(), event)
+                .nodeStep(
+                        TraceStep.Kind.DROPPED,
+                        peerNode(),
+                        "the channel is closed or overloaded, or the event is too large");
     }
 
     /**

@@ -294,14 +294,8 @@ final class PeerRealm implements RemoteDealer {
             realm.policy().monitor().onDropped();
             RequestTrace.ofForwarded(realm.policy(), message)
                     .nodeStep(TraceStep.Kind.DROPPED, node(), "the node is not connected");
-            return;
-        }
-        int size = message.payload().length();
-        Runnable task = () -> proxy.publish(publisher, message);
-        if (ordered) {
-            proxy.session.loopState().enqueue(publisher, size, task);
         } else {
-            proxy.session.handOff(publisher, size, task);
+            proxy.handOff(publisher, message, ordered);
         }
     }
 
@@ -313,10 +307,7 @@ final class PeerRealm implements RemoteDealer {
         Publish retained = Broker.toRetainOnly(message);
         PeerForwardingSession control = retained == null ? null : proxyAt(0);
         if (retained != null && control != null) {
-            control.session.handOff(
-                    publisher,
-                    retained.payload().length(),
-                    () -> control.publish(publisher, retained));
+            control.handOff(publisher, retained, false);
         }
     }
 

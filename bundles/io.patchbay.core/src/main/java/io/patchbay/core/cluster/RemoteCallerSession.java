@@ -15,7 +15,6 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import java.net.SocketAddress;
 import java.util.LinkedHashMap;
@@ -50,7 +49,7 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
      */
     RemoteCallerSession(PeerChannel channel, Realm realm, long id, Dict details) {
         super(channel, realm, client(id, details));
-        session.memory().charge(PROXY_BYTES + DecodeBudget.sizeOf(details.asMap()));
+        session.memory().charge(PROXY_BYTES + details.heapSize());
     }
 
     private static ClientInfo client(long id, Dict details) {

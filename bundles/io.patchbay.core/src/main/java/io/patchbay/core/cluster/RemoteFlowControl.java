@@ -2,6 +2,7 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.runtime.LoopState;
 
 /**
@@ -14,6 +15,18 @@ record RemoteFlowControl(PeerChannel channel, Realm realm, long session) impleme
     @Override
     public LoopState loopState() {
         return channel.loopState;
+    }
+
+    @Override
+    public HandOffMemory handOffMemory() {
+        return realm.policy().handOffMemory();
+    }
+
+    /** A PAUSE does not stop what the peer has already queued, but the proxy stops the channel. */
+    @Override
+    public FlowControlled input() {
+        PeerForwardingSession proxy = channel.peerNode.remoteRealm(realm).proxyAt(channel.index);
+        return proxy == null ? this : proxy.session;
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.patchbay.wamp.Message.Welcome;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.AttributeLimitException;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -145,15 +146,35 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             return;
         }
         try {
-            Message message = codec.decode(data, offset, length);
-            loopState.received(message.type());
-            if (member != null) {
-                member.session().traffic().received(length);
-                member.throttle(message, length);
-            }
-            handle(message);
+            decodeAndHandle(data, offset, length);
         } catch (RuntimeException | Error e) {
             failed(e);
+        }
+    }
+
+    private void decodeAndHandle(byte[] data, int offset, int length) {
+        Message message;
+        try {
+            message = codec.decode(data, offset, length);
+        } catch (AttributeLimitException e) {
+            if (member == null || state != State.ESTABLISHED) {
+                throw e;
+            }
+            RealmSession established = member;
+            count(e.refused(), length);
+            established.refuseOversized(e.refused());
+            established.session().queue().pauseInputIfCongested();
+            return;
+        }
+        count(message, length);
+        handle(message);
+    }
+
+    private void count(Message message, int length) {
+        loopState.received(message.type());
+        if (member != null) {
+            member.session().traffic().received(length);
+            member.throttle(message, length);
         }
     }
 
@@ -176,7 +197,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     private void handle(RealmSession established, Message message) {
         switch (message) {
-            case Goodbye m -> established.whenHandled(() -> onGoodbye(m.reason()));
+            case Goodbye m -> established.whenHandled(m, () -> onGoodbye(m.reason()));
             case Abort m -> {
                 established.flush();
                 reportEnd("the client sent ABORT with " + m.reason());
@@ -196,7 +217,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         Map<String, ?> details = hello.details().asMap();
         wantsCloseReason =
                 Boolean.TRUE.equals(details.get(WANTS_CLOSE_REASON)) || isAutobahnPython(details);
-        if (!reserveMemory(hello.details())) {
+        if (!reserveMemory(hello)) {
             return;
         }
         state = State.ESTABLISHING;
@@ -220,7 +241,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
             throw unexpected(message, "while the session was being established");
         }
         Handshake current = handshake;
-        if (reserveMemory(response.extra())) {
+        if (reserveMemory(response)) {
             current.authenticate(response);
         }
     }
@@ -230,9 +251,9 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
                 "received " + RouterCounters.messageName(message.type()) + " " + when);
     }
 
-    /** Charges a dictionary that the handshake holds; aborts if the budget has no room for it. */
-    private boolean reserveMemory(Dict decoded) {
-        boolean reserved = connection.reserveMemory(DecodeBudget.sizeOf(decoded.asMap()));
+    /** Charges a message that the handshake holds; aborts if the budget has no room for it. */
+    private boolean reserveMemory(Message message) {
+        boolean reserved = connection.reserveMemory(message.heapSize());
         if (!reserved) {
             reportAndAbort(
                     WampError.UNAVAILABLE,

@@ -8,6 +8,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.InvalidOptionException;
 
@@ -36,7 +37,8 @@ record CallOptions(
         boolean isPartitioned,
         @Nullable String key,
         Dict custom,
-        int customBytes) {
+        int customBytes)
+        implements HeapSized {
     static final CallOptions NONE =
             new CallOptions(false, false, false, -1, false, null, Dict.EMPTY, 0);
 
@@ -65,6 +67,11 @@ record CallOptions(
             parsed.checkKey();
         }
         return parsed;
+    }
+
+    @Override
+    public long heapSize() {
+        return custom.heapSize() + (key == null ? 0 : 2L * key.length());
     }
 
     /** Returns a copy that discloses the caller. */

@@ -1,15 +1,13 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.TraceStep;
-import io.patchbay.support.memory.MemoryAccount;
-import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Result;
@@ -28,11 +26,6 @@ final class CalleeSide {
     private static final Dict PROGRESS = Dict.of("progress", true);
     private static final String OVERLOADED = "the callee is overloaded";
     private static final String TOO_LARGE = "the call exceeds the callee's maximum message size";
-
-    /**
-     * A smaller response is not refused, so that a realm without free memory remains manageable.
-     */
-    private static final int MAX_UNCHARGED_RESPONSE_BYTES = 8 * 1024;
 
     private CalleeSide() {}
 
@@ -58,7 +51,8 @@ final class CalleeSide {
     }
 
     private static boolean offer(PendingCall call, RouterSession callee, Payload payload) {
-        return !callee.queue().offer(Kind.INVOCATION, payload.length(), call.caller).isRefused();
+        var invocation = new Message.Invocation(0, 0, call.details, payload);
+        return !callee.queue().offer(Kind.INVOCATION, invocation, call.caller).isRefused();
     }
 
     private static boolean send(
@@ -73,10 +67,10 @@ final class CalleeSide {
         failedCallee.onCallEnded();
         failedCallee.onCallRejected();
         call.trace.step(TraceStep.Kind.DROPPED, failedCallee.session(), text, Payload.EMPTY);
-        call.caller.handOff(
-                failedCallee.session(),
-                payload.length(),
-                () -> CallerSide.reroute(call, failedCallee, payload, error, text));
+        Runnable reroute = () -> CallerSide.reroute(call, failedCallee, payload, error, text);
+        if (!call.caller.tryHandOff(failedCallee.session(), call.with(payload), reroute)) {
+            fail(call, failedCallee, error, text);
+        }
     }
 
     /** Sends a further chunk of a progressive call. */
@@ -105,7 +99,7 @@ final class CalleeSide {
 
     /** Fails the call with a router error. */
     static void fail(PendingCall call, Callee callee, Uri error, String text) {
-        call.caller.handOff(callee.session(), 0, () -> CallerSide.fail(call, error, text));
+        call.caller.handOff(callee.session(), call, () -> CallerSide.fail(call, error, text));
     }
 
     /** Fails a call whose callee's session has ended. */
@@ -129,8 +123,7 @@ final class CalleeSide {
         PendingCall call = state.invocations().complete(message.request());
         if (call != null) {
             call.callee.onCallEnded();
-            ResponseFactory result = payload -> new Result(call.request, details, payload);
-            respond(call, callee, message.payload(), result);
+            respond(call, callee, new Result(call.request, details, message.payload()));
         }
     }
 
@@ -164,7 +157,10 @@ final class CalleeSide {
             boolean isSameLoop = call.caller.loopState() == callee.loopState();
             Payload payload = isSameLoop ? message.payload() : message.payload().detach();
             var result = new Result(call.request, details, payload);
-            call.caller.handOff(callee, payload.length(), () -> CallerSide.progress(call, result));
+            if (!call.caller.tryHandOff(
+                    callee, call.with(result), () -> CallerSide.progress(call, result))) {
+                abort(call, call.callee, WampError.UNAVAILABLE, HandOffMemory.EXHAUSTED);
+            }
         } else {
             callee.counters().resultsDropped.increment();
         }
@@ -181,58 +177,57 @@ final class CalleeSide {
         Uri error = message.error();
         if (error.equals(WampError.UNAVAILABLE) && call.callee.supportsReroute()) {
             Callee decliner = call.callee;
-            call.caller.handOff(callee, 0, () -> CallerSide.decline(call, decliner));
+            call.caller.handOff(callee, call, () -> CallerSide.decline(call, decliner));
+        } else if (error.toString().length() > Uri.MAX_LENGTH) {
+            fail(
+                    call,
+                    call.callee,
+                    WampError.INVALID_URI,
+                    "the callee failed with a URI of more than " + Uri.MAX_LENGTH + " characters");
         } else if (error.isValid(callee.policy().uriRule())) {
-            Dict details = message.details();
-            ResponseFactory response =
-                    payload ->
-                            new Message.Error(Message.CALL, call.request, details, error, payload);
-            respond(call, callee, message.payload(), response);
+            respond(
+                    call,
+                    callee,
+                    new Message.Error(
+                            Message.CALL,
+                            call.request,
+                            message.details(),
+                            error,
+                            message.payload()));
         } else {
             String text = "the callee failed with '" + error + "', which is not a valid URI";
             fail(call, call.callee, WampError.INVALID_URI, text);
         }
     }
 
-    /** Builds the response from a payload that is safe to use on the caller's event loop. */
-    interface ResponseFactory {
-        Message.ToClient create(Payload payload);
-    }
-
-    /** Forwards the final response to the caller. */
-    private static void respond(
-            PendingCall call, RouterSession callee, Payload payload, ResponseFactory factory) {
-        if (call.caller.loopState() == callee.loopState()) {
-            CallerSide.forward(call, factory, payload);
-        } else if (payload.format() == null) {
-            respondWithDecoded(call, callee, payload, factory);
+    /** See {@link Dealer#refuseResponse}. */
+    static void refuseResponse(
+            DealerSession state, long invocation, boolean isProgress, Uri error, String text) {
+        PendingInvocations invocations = state.invocations();
+        PendingCall call =
+                isProgress
+                        ? invocations.findForProgress(invocation)
+                        : invocations.complete(invocation);
+        if (call == null) {
+            state.session().counters().resultsDropped.increment();
+        } else if (isProgress) {
+            abort(call, call.callee, error, text);
         } else {
-            Payload detached = payload.detach();
-            call.caller.handOff(
-                    callee, detached.length(), () -> CallerSide.forward(call, factory, detached));
+            call.callee.onCallEnded();
+            fail(call, call.callee, error, text);
         }
     }
 
-    /**
-     * Charges the response of an in-process callee to the caller until it is encoded. Back-pressure
-     * does not bound these responses, because such a callee cannot be paused.
-     */
-    private static void respondWithDecoded(
-            PendingCall call, RouterSession callee, Payload payload, ResponseFactory factory) {
-        long bytes = payload.heapSize();
-        MemoryAccount account = call.caller.memory().account();
-        if (bytes <= MAX_UNCHARGED_RESPONSE_BYTES) {
-            call.caller.handOff(callee, 0, () -> CallerSide.forward(call, factory, payload));
-        } else if (account.tryReserve(bytes, Use.TRAFFIC)) {
-            call.caller.handOff(
-                    callee,
-                    0,
-                    () -> {
-                        account.adjust(-bytes);
-                        CallerSide.forward(call, factory, payload);
-                    });
-        } else {
-            fail(call, call.callee, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+    /** Forwards the final RESULT or ERROR to the caller. */
+    private static void respond(PendingCall call, RouterSession callee, Message response) {
+        if (call.caller.loopState() == callee.loopState()) {
+            CallerSide.forward(call, response);
+            return;
+        }
+        Message detached = response.detach();
+        if (!call.caller.tryHandOff(
+                callee, call.with(detached), () -> CallerSide.forward(call, detached))) {
+            fail(call, call.callee, WampError.UNAVAILABLE, HandOffMemory.EXHAUSTED);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.runtime.ErrorTextLimit;
+import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Interception;
 import io.patchbay.core.session.OutboundQueue.Kind;
@@ -43,6 +44,12 @@ final class CallerSide {
      */
     private static final int TIMEOUT_GRACE_MILLIS = 1000;
 
+    /**
+     * Smaller invocation details count as part of the call, so that a full realm remains
+     * manageable.
+     */
+    private static final int MAX_UNCHARGED_DETAILS_BYTES = 1024;
+
     private CallerSide() {}
 
     /** Records a new call as pending and schedules it. */
@@ -71,6 +78,11 @@ final class CallerSide {
         long timeout = call.timeoutMillis();
         call.receivesProgress = receivesProgress(call);
         call.details = callee.details(call, timeout);
+        if (call.details.heapSize() > MAX_UNCHARGED_DETAILS_BYTES
+                && !call.tryCharge(call.details)) {
+            refuse(call, SessionMemory.EXHAUSTED);
+            return;
+        }
         if (!callee.forwardsTimeout()) {
             CallTimeout.start(call, timeout);
         } else if (caller.limits().enforcesTimeout(call.options.timeout())) {
@@ -86,9 +98,16 @@ final class CallerSide {
         if (isReroutable) {
             call.callerState.calls().savePayload(call, detached);
         }
-        callee.session()
-                .handOff(
-                        caller, detached.length(), () -> CalleeSide.invoke(call, callee, detached));
+        Runnable invoke = () -> CalleeSide.invoke(call, callee, detached);
+        if (!callee.session().tryHandOff(caller, call.with(detached), invoke)) {
+            refuse(call, HandOffMemory.EXHAUSTED);
+        }
+    }
+
+    /** Fails a call that its callee has counted but not received. */
+    private static void refuse(PendingCall call, String text) {
+        call.callee.onCallEnded();
+        fail(call, WampError.UNAVAILABLE, text);
     }
 
     /** Ignores the callee's features, because wampy.js sends progress without announcing it. */
@@ -105,11 +124,10 @@ final class CallerSide {
             CalleeSide.sendContinuation(call, callee, progress, payload);
         } else {
             Payload detached = payload.detach();
-            callee.session()
-                    .handOff(
-                            call.caller,
-                            detached.length(),
-                            () -> CalleeSide.sendContinuation(call, callee, progress, detached));
+            Runnable send = () -> CalleeSide.sendContinuation(call, callee, progress, detached);
+            if (!callee.session().tryHandOff(call.caller, call.with(detached), send)) {
+                abort(call, WampError.UNAVAILABLE, HandOffMemory.EXHAUSTED);
+            }
         }
     }
 
@@ -133,7 +151,7 @@ final class CallerSide {
         Callee callee = call.callee;
         call.isPinned = true;
         callee.session()
-                .handOff(call.caller, 0, () -> CalleeSide.interrupt(call, callee, mode, reason));
+                .handOff(call.caller, call, () -> CalleeSide.interrupt(call, callee, mode, reason));
     }
 
     private static void enqueue(PendingCall call, LimitedCallee busy, Payload payload) {
@@ -263,12 +281,12 @@ final class CallerSide {
     }
 
     /** Forwards the callee's final answer, or fails the call if the caller's queue is full. */
-    static void forward(PendingCall call, CalleeSide.ResponseFactory factory, Payload payload) {
+    static void forward(PendingCall call, Message received) {
         RouterSession caller = call.caller;
         if (!call.callerState.calls().isOpen(call)) {
             return;
         }
-        ToClient received = factory.create(payload);
+
         var response =
                 received instanceof Result result
                         ? CallInterception.result(call, result, false)
@@ -276,7 +294,7 @@ final class CallerSide {
         if (response == null) {
             return;
         }
-        switch (caller.queue().offer(Kind.RESULT, response.payload().length(), call.callee)) {
+        switch (caller.queue().offer(Kind.RESULT, response, call.callee)) {
             case ACCEPTED, SENDER_PAUSED -> complete(call, response, "");
             case QUEUE_FULL -> fail(call, WampError.UNAVAILABLE, SLOW);
             case NO_MEMORY -> fail(call, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
@@ -409,8 +427,8 @@ final class CallerSide {
             return;
         }
         Callee callee = call.callee;
-        int bytes = result.payload().length();
-        if (caller.queue().offer(Kind.PROGRESSIVE_RESULT, bytes, callee).isRefused()) {
+
+        if (caller.queue().offer(Kind.PROGRESSIVE_RESULT, result, callee).isRefused()) {
             abort(call, WampError.UNAVAILABLE, SLOW);
         } else if (!caller.send(result)) {
             abort(call, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);

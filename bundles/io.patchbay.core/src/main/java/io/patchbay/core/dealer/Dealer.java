@@ -8,7 +8,6 @@ import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestSpans;
@@ -51,9 +50,6 @@ public final class Dealer {
      * {@code match} then restricts it to an exact one.
      */
     static final String SPECULATIVE = "speculative";
-
-    /** The room that a meta call needs, because its result cannot be refused afterwards. */
-    private static final int META_RESULT_BYTES = 4096;
 
     private static final String SHUTTING_DOWN = "the router is shutting down";
 
@@ -129,8 +125,7 @@ public final class Dealer {
             return;
         }
 
-        if (procedure.isReserved()
-                && caller.queue().offer(Kind.META_RESULT, META_RESULT_BYTES, caller).isRefused()) {
+        if (procedure.isReserved() && !caller.queue().hasRoomForMetaResult()) {
             validator.reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
             return;
         }
@@ -317,6 +312,26 @@ public final class Dealer {
     /** Handles a callee's ERROR response to an invocation. */
     public void fail(DealerSession callee, Message.Error message) {
         CalleeSide.onError(callee, message);
+    }
+
+    /**
+     * Fails the call of an invocation whose response cannot be forwarded.
+     *
+     * @param isProgress whether the callee is still running, and must be interrupted
+     */
+    public void refuseResponse(
+            DealerSession callee, long invocation, boolean isProgress, Uri error, String text) {
+        CalleeSide.refuseResponse(callee, invocation, isProgress, error, text);
+    }
+
+    /** Fails a call if it is pending, and interrupts its callee. */
+    public void abort(DealerSession state, long request, Uri error, String text) {
+        PendingCall call = state.calls().get(request);
+        if (call != null) {
+            CallerSide.abort(call, error, text);
+        } else {
+            builtIns.get().cancel(state.session(), request);
+        }
     }
 
     public void cancel(DealerSession state, Cancel message) {

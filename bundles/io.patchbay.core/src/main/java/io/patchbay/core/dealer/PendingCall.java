@@ -5,10 +5,10 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ import java.util.List;
  * DealerSession#calls} may send that response. Mutable state is confined to the caller's event
  * loop, except for {@link #invocation}, which is confined to the callee's.
  */
-public final class PendingCall {
+public final class PendingCall implements HeapSized {
     /** The estimated size of a call with its table slots, timeout and invocation details. */
     private static final int CALL_BYTES = 384;
 
@@ -98,14 +98,18 @@ public final class PendingCall {
         this.startNanos = caller.isRemote() ? 0 : caller.loop().nanoTime();
         this.callee = callee;
         this.expectsMore = options.progress();
-        this.chargedBytes =
-                CALL_BYTES
-                        + (span == null ? 0 : SPAN_BYTES + 2L * procedure.toString().length())
-                        + 2L * procedure.toString().length()
-                        + (options.key() == null ? 0 : 2L * options.key().length())
-                        + (options.customBytes() == 0
-                                ? 0
-                                : 2 * DecodeBudget.sizeOf(options.custom().asMap()));
+        this.chargedBytes = heapSize() + (span == null ? 0 : SPAN_BYTES + procedure.heapSize());
+    }
+
+    /** Excludes the payload. May be stale on the callee's event loop. */
+    @Override
+    public long heapSize() {
+        return CALL_BYTES + procedure.heapSize() + options.heapSize() + details.heapSize();
+    }
+
+    /** Returns what a task retains that holds this call and further data. */
+    HeapSized with(HeapSized data) {
+        return () -> heapSize() + data.heapSize();
     }
 
     /** Ends the call's span, if it is traced. The error is {@code null} after a result. */
@@ -120,11 +124,12 @@ public final class PendingCall {
         return caller.limits().timeoutMillis(options.timeout());
     }
 
-    /** Charges a payload that the call keeps until it is closed; returns false if it is refused. */
-    boolean tryCharge(Payload kept) {
-        boolean fits = caller.memory().tryCharge(kept.length(), Use.TRAFFIC);
+    /** Charges data that the call keeps until it is closed; returns false if it is refused. */
+    boolean tryCharge(HeapSized kept) {
+        long bytes = kept.heapSize();
+        boolean fits = caller.memory().tryCharge(bytes, Use.TRAFFIC);
         if (fits) {
-            chargedBytes += kept.length();
+            chargedBytes += bytes;
         }
         return fits;
     }

@@ -13,6 +13,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.format.DecodeBudget;
 
 /** The base of the sessions whose client is a bundle in this process. */
@@ -35,6 +36,16 @@ abstract class InProcessSession implements Session, SessionOutput {
      */
     void releaseLoop() {
         host.releaseLoop(session.loop());
+    }
+
+    /** Passes a message to the router, within the limit that the codec applies to other clients. */
+    void route(Message.ToRouter message) {
+        session.traffic().received(countedBytes(message));
+        if (message.attributes().heapSize() > MessageCodec.MAX_DECODED_DICT_BYTES) {
+            member.refuseOversized(message);
+        } else {
+            member.handle(message);
+        }
     }
 
     /**

@@ -15,7 +15,6 @@ import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -366,8 +365,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     private boolean sendToRouter(Message.ToRouter message) {
         if (session.isOpen()) {
-            session.traffic().received(countedBytes(message));
-            member.handle(message);
+            route(message);
         }
         return true;
     }
@@ -435,7 +433,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
         long request = invocation.request();
         Dict details = invocation.details();
         Payload payload = invocation.payload().detach();
-        long bytes = INVOCATION_BYTES + DecodeBudget.sizeOf(details.asMap()) + payload.heapSize();
+        long bytes = INVOCATION_BYTES + invocation.heapSize();
         session.memory().charge(bytes);
         // Deferred because the dealer records the invocation only after this method returns.
         session.loop().execute(() -> invoke(request, bytes, handler, details, payload));
@@ -479,11 +477,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
         if (cause instanceof CancellationException) {
             return WampClient.invocationError(invocation, WampError.CANCELED, Payload.EMPTY);
         }
-        if (cause instanceof DecodeLimitException) {
-            return WampClient.invocationError(
-                    invocation,
-                    WampError.PAYLOAD_SIZE_EXCEEDED,
-                    Payload.of("the decoded arguments are too large"));
+        if (cause instanceof DecodeLimitException limit) {
+            return error(invocation, WampException.of(limit));
         }
         PluginGuard.logFailure(
                 LOG,

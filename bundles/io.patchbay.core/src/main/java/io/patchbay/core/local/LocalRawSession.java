@@ -36,8 +36,7 @@ final class LocalRawSession extends InProcessSession implements RawSession {
     @Override
     public void send(Message.ToRouter message) {
         if (!isClosed) {
-            session.traffic().received(countedBytes(message));
-            member.handle(message);
+            route(message);
             session.queue().pauseInputIfCongested();
         }
     }

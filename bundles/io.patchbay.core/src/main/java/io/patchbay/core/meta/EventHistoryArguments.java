@@ -69,7 +69,9 @@ record EventHistoryArguments(
     private static @Nullable Uri topic(MetaCall call) {
         return switch (call.get("topic")) {
             case null -> null;
-            case String text when Uri.of(text).isValid(UriRule.LOOSE) -> Uri.of(text);
+            case String text
+                    when text.length() <= Uri.MAX_LENGTH && Uri.of(text).isValid(UriRule.LOOSE) ->
+                    Uri.of(text);
             case Object other -> throw invalidArgument("topic", other, "a URI");
         };
     }

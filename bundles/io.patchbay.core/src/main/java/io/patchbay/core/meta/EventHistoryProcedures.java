@@ -16,6 +16,7 @@ import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -25,8 +26,6 @@ import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
-
-import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,8 +46,8 @@ import java.util.function.Function;
 final class EventHistoryProcedures {
     private static final Uri NO_HISTORY = Uri.of("wamp.error.history_unavailable");
 
-    /** The size of the fields of an event in a result, in addition to its body. */
-    private static final int FIELD_BYTES = 128;
+    /** The heap size of the fields of an event in a result, in addition to its body. */
+    private static final int FIELD_BYTES = 512;
 
     private final Realm realm;
     private final SubscriptionProcedures subscriptions;
@@ -89,7 +88,7 @@ final class EventHistoryProcedures {
                     WampError.OPTION_NOT_ALLOWED,
                     "feature pattern_based_subscription is disabled in this realm");
         }
-        if (call.validator().validateOrReject(topic, match)) {
+        if (call.passes(validator -> validator.validateOrReject(topic, match))) {
             whenAuthorized(call, match, topic, () -> startRead(call, match, topic));
         }
     }
@@ -146,16 +145,20 @@ final class EventHistoryProcedures {
     }
 
     private boolean tryRespond(HistoryCall call, EventPage page) {
-        List<Object> events = format(page, EventHistoryProcedures::addPageFields);
-        if (events == null) {
+        try (DecodeBudget budget = call.openDecodeBudget()) {
+            var result = new LinkedHashMap<String, Object>();
+            result.put("events", format(page, EventHistoryProcedures::addPageFields, budget));
+            result.put("position", page.position());
+            result.put("more", page.hasMore());
+            result.put("unreachable", page.unreachableNodes());
+            return call.tryRespond(Dict.EMPTY, Payload.of(result));
+        } catch (DecodeLimitException e) {
+            // A lack of memory must not make the reader skip the event.
+            if (e.isTemporary() && page.events().size() == 1) {
+                throw new MetaCallException(WampError.UNAVAILABLE, String.valueOf(e.getMessage()));
+            }
             return false;
         }
-        var result = new LinkedHashMap<String, Object>();
-        result.put("events", events);
-        result.put("position", page.position());
-        result.put("more", page.hasMore());
-        result.put("unreachable", page.unreachableNodes());
-        return call.tryRespond(Dict.EMPTY, Payload.of(result), sizeOf(page));
     }
 
     private static void addPageFields(Map<String, Object> fields, LoggedEvent event, Dict details) {
@@ -169,7 +172,7 @@ final class EventHistoryProcedures {
         HistoryCall pending = calls.open(call, 0);
         pending.await(
                 logs.unsubscribe(name),
-                existed -> pending.tryRespond(Dict.EMPTY, Payload.of(existed), 0));
+                existed -> pending.tryRespond(Dict.EMPTY, Payload.of(existed)));
     }
 
     private void getEvents(MetaCall call) {
@@ -217,23 +220,23 @@ final class EventHistoryProcedures {
                         reader),
                 page -> {
                     checkStillGranted(call.caller(), match, subscription.uri());
-                    respond(pending, page, format(page, shape), followsCrossbar);
+                    try (DecodeBudget budget = pending.openDecodeBudget()) {
+                        respond(pending, page, format(page, shape, budget), followsCrossbar);
+                    } catch (DecodeLimitException e) {
+                        pending.reject(
+                                WampException.of(e).error(),
+                                e.getMessage() + "; use a lower limit");
+                    }
                 });
     }
 
     private static void respond(
-            HistoryCall call, EventPage page, @Nullable List<Object> events, boolean isOneList) {
-        if (events == null) {
-            call.reject(
-                    WampError.PAYLOAD_SIZE_EXCEEDED,
-                    "the decoded events are too large; use a lower limit");
-            return;
-        }
+            HistoryCall call, EventPage page, List<Object> events, boolean isOneList) {
         List<String> missing = page.unreachableNodes();
         Dict details =
                 missing.isEmpty() ? Dict.EMPTY : Dict.of(ScatterGather.UNANSWERED_NODES, missing);
         Payload result = Payload.of(isOneList ? List.<Object>of(events) : events, Map.of());
-        if (!call.tryRespond(details, result, sizeOf(page))) {
+        if (!call.tryRespond(details, result)) {
             call.reject(WampError.PAYLOAD_SIZE_EXCEEDED, MetaCall.TOO_LARGE);
         }
     }
@@ -258,30 +261,25 @@ final class EventHistoryProcedures {
         fields.put("authrole", details.get("publisher_authrole"));
     }
 
-    /** Decodes the events within one budget, or returns {@code null} if they exceed it. */
-    private @Nullable List<Object> format(EventPage page, Formatter shape) {
-        var budget = new DecodeBudget();
+    private List<Object> format(EventPage page, Formatter shape, DecodeBudget budget) {
         var events = new ArrayList<Object>(page.events().size());
         Function<String, Format> formats = memoized(this::requireFormat);
         Function<Format, ValueReader> readers = memoized(Format::newReader);
         Function<Long, String> timestamps =
                 memoized(millis -> RegistryProcedures.formatTime(Instant.ofEpochMilli(millis)));
-        try {
-            for (LoggedEvent logged : page.events()) {
-                HistoryEvent event = HistoryEvent.decode(logged, formats);
-                Payload payload = event.payload().decoded(budget, readers);
-                var fields = new LinkedHashMap<String, Object>();
-                fields.put("timestamp", timestamps.apply(logged.timeMillis()));
-                fields.put("publication", logged.publication());
-                shape.addFields(fields, logged, event.details());
-                fields.put("args", payload.args());
-                fields.put("kwargs", payload.kwargs());
-                events.add(fields);
-            }
-            return events;
-        } catch (DecodeLimitException e) {
-            return null;
+        for (LoggedEvent logged : page.events()) {
+            budget.charge(FIELD_BYTES);
+            HistoryEvent event = HistoryEvent.decode(logged, formats, budget);
+            DecodedPayload payload = event.payload().decode(budget, readers);
+            var fields = new LinkedHashMap<String, Object>();
+            fields.put("timestamp", timestamps.apply(logged.timeMillis()));
+            fields.put("publication", logged.publication());
+            shape.addFields(fields, logged, event.details());
+            fields.put("args", payload.args());
+            fields.put("kwargs", payload.kwargs());
+            events.add(fields);
         }
+        return events;
     }
 
     private static <K, V> Function<K, V> memoized(Function<K, V> function) {
@@ -299,10 +297,6 @@ final class EventHistoryProcedures {
         return format;
     }
 
-    private static int sizeOf(EventPage page) {
-        return page.events().stream().mapToInt(event -> FIELD_BYTES + event.body().length).sum();
-    }
-
     /** Runs a task if the caller may subscribe to the pattern, and otherwise rejects the call. */
     private static void whenAuthorized(
             MetaCall call, MatchPolicy match, Uri pattern, Runnable task) {
@@ -310,8 +304,10 @@ final class EventHistoryProcedures {
                 () -> {
                     try {
                         if (call.caller().isOpen()
-                                && call.validator()
-                                        .authorizeOrReject(Action.SUBSCRIBE, pattern, match)) {
+                                && call.passes(
+                                        validator ->
+                                                validator.authorizeOrReject(
+                                                        Action.SUBSCRIBE, pattern, match))) {
                             task.run();
                         }
                     } catch (MetaCallException e) {

@@ -13,6 +13,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,7 @@ final class HistoryCall {
     private boolean isEnded;
 
     /**
-     * Charges the call.
+     * Charges the call, and releases its decoded arguments, which must have been parsed.
      *
      * @param argumentLength the number of characters of its arguments that are held
      * @param onEnd runs once, when the call has been answered or abandoned
@@ -56,9 +57,14 @@ final class HistoryCall {
         this.caller = call.caller();
         this.callBytes = CALL_BYTES + 16L * argumentLength;
         this.onEnd = onEnd;
+        call.end();
         if (!caller.memory().tryCharge(callBytes, Use.TRAFFIC)) {
             throw new MetaCallException(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
+    }
+
+    DecodeBudget openDecodeBudget() {
+        return caller.openDecodeBudget();
     }
 
     /** Returns the caller as a reader of the events that pass a thread-safe filter. */
@@ -102,7 +108,7 @@ final class HistoryCall {
         if (isEnded) {
             return;
         }
-        releaseResults(); // from here on, the outbound queue is charged
+        releaseResults(); // the handler charges the decoded events
         try {
             if (failure == null) {
                 handler.accept(request.join());
@@ -126,14 +132,14 @@ final class HistoryCall {
     /**
      * Sends the result and ends the call.
      *
-     * @param bytes the approximate size of the result
      * @return false if it exceeds the caller's message size; the call is then still open
      */
-    boolean tryRespond(Dict details, Payload result, int bytes) {
-        if (caller.queue().offer(OutboundQueue.Kind.META_RESULT, bytes, caller).isRefused()) {
+    boolean tryRespond(Dict details, Payload result) {
+        var message = new Message.Result(call.validator().id(), details, result);
+        if (caller.queue().offer(OutboundQueue.Kind.META_RESULT, message, caller).isRefused()) {
             throw new MetaCallException(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
-        boolean isSent = caller.send(new Message.Result(call.validator().id(), details, result));
+        boolean isSent = caller.send(message);
         if (isSent) {
             end();
         }
@@ -148,8 +154,7 @@ final class HistoryCall {
             return;
         }
         caller.counters().rejected(error.error());
-        call.validator()
-                .reportRejection(error.error(), String.valueOf(error.payload().args().getFirst()));
+        call.validator().reportRejection(error.error(), error.text());
         long request = call.validator().id();
         if (!caller.send(
                 new Message.Error(

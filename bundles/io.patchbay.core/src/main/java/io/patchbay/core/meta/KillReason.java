@@ -24,6 +24,7 @@ record KillReason(Uri reason, Dict details) {
             return WampError.KILLED;
         }
         if (value instanceof String text
+                && text.length() <= Uri.MAX_LENGTH
                 && Uri.of(text).isValid(call.caller().policy().uriRule())) {
             return Uri.of(text);
         }

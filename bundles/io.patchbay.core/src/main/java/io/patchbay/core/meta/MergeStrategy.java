@@ -4,6 +4,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -86,8 +87,8 @@ enum MergeStrategy {
      * @param results at least one result
      * @param limit the maximum number of IDs
      */
-    Payload merge(List<Payload> results, int limit) {
-        Stream<Object> values = results.stream().map(result -> result.args().get(0));
+    Payload merge(List<Payload> results, int limit, DecodeBudget budget) {
+        Stream<Object> values = results.stream().map(result -> result.decode(budget).args().get(0));
         return switch (this) {
             case SUM -> Payload.of(values.mapToLong(MergeStrategy::count).sum());
             case UNION -> Payload.of(union(values, limit));

@@ -17,8 +17,10 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The meta procedures of one realm. The router implements them, but they are called and authorized
@@ -99,7 +101,7 @@ public final class MetaApi implements RealmMetaApi {
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "the arguments are larger than " + MAX_ARGUMENT_BYTES + " bytes");
         } else {
-            clusterWide(procedure, message).invoke(caller, message);
+            MetaCall.invoke(clusterWide(procedure, message), caller, message);
         }
         return true;
     }
@@ -118,7 +120,7 @@ public final class MetaApi implements RealmMetaApi {
         }
         return call -> {
             int limit = PageRequest.of(call).limit();
-            ScatterGather.call(call.caller(), message, strategy, limit, peers, local);
+            ScatterGather.call(call, message, strategy, limit, peers, local);
         };
     }
 
@@ -135,9 +137,14 @@ public final class MetaApi implements RealmMetaApi {
                             WampError.NO_SUCH_PROCEDURE,
                             "a cluster node does not provide this meta procedure");
         } else {
-            procedure.invoke(surrogate, message);
+            MetaCall.invoke(procedure, surrogate, message);
         }
         return procedure != null;
+    }
+
+    /** Returns the URIs of the procedures that clients can call. */
+    public Set<Uri> procedures() {
+        return Collections.unmodifiableSet(procedures.keySet());
     }
 
     private @Nullable MetaProcedure find(Uri uri) {

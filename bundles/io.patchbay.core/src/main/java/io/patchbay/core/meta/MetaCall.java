@@ -3,10 +3,12 @@ package io.patchbay.core.meta;
 import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
@@ -16,6 +18,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -23,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * A call of a meta procedure, with typed access to its arguments and methods to send its single
- * response. Confined to the caller's event loop.
+ * response. The decoded arguments are charged to the caller until then. Confined to the caller's
+ * event loop.
  */
 final class MetaCall {
     static final String TOO_LARGE =
@@ -38,27 +43,64 @@ final class MetaCall {
     /** The size up to which a listing is not charged. */
     static final int UNCHARGED_BYTES = 1024;
 
+    /** Enough for the testaments of a session, which are the largest arguments. */
+    private static final int MAX_DECODED_BYTES = 2 << 20;
+
     private final RouterSession caller;
     private final RequestValidator validator;
-    private final List<Object> args;
-    private final Map<String, Object> kwargs;
+    private final DecodeBudget budget;
+    private List<Object> args = List.of();
+    private Map<String, Object> kwargs = Map.of();
     private long heldBytes;
     private long reservedBytes;
     private boolean isRefused;
 
-    MetaCall(RouterSession caller, Message.Call message) {
+    private MetaCall(RouterSession caller, Message.Call message) {
         this.caller = caller;
         this.validator = RequestValidator.of(caller, message);
 
-        Payload payload;
+        this.budget = caller.openDecodeBudget(MAX_DECODED_BYTES);
+    }
+
+    /** Runs a procedure, and responds with ERROR if the call is invalid. */
+    static void invoke(MetaProcedure procedure, RouterSession caller, Message.Call message) {
+        var call = new MetaCall(caller, message);
         try {
-            payload = message.payload().decoded();
+            call.decode(message.payload());
+            procedure.handle(call);
         } catch (DecodeLimitException e) {
-            String size = message.payload().toString();
-            throw invalidArgument(WampError.PAYLOAD_SIZE_EXCEEDED, "payload", size, "fewer values");
+            call.reject(WampException.of(e).error(), String.valueOf(e.getMessage()));
+        } catch (MetaCallException e) {
+            call.reject(e.error, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            call.end();
+            throw e;
         }
-        this.args = payload.args();
-        this.kwargs = payload.kwargs();
+    }
+
+    private void decode(Payload payload) {
+        if (payload.format() == null) {
+            budget.charge(payload.heapSize());
+        }
+        DecodedPayload values = payload.decode(budget);
+        args = values.args();
+        kwargs = values.kwargs();
+    }
+
+    /** Releases the arguments, as any response through this class does. Idempotent. */
+    void end() {
+        args = List.of();
+        kwargs = Map.of();
+        budget.close();
+    }
+
+    /** Runs a check that rejects the request if it fails, which ends the call. */
+    boolean passes(Predicate<RequestValidator> check) {
+        boolean passes = check.test(validator);
+        if (!passes) {
+            end();
+        }
+        return passes;
     }
 
     RouterSession caller() {
@@ -194,6 +236,7 @@ final class MetaCall {
     }
 
     void respond(Object... results) {
+        end();
         if (!caller.send(new Message.Result(validator.id(), Dict.EMPTY, Payload.of(results)))) {
             reject(WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
         }
@@ -222,6 +265,7 @@ final class MetaCall {
     }
 
     void reject(Uri error, String text) {
+        end();
         validator.reject(error, text);
     }
 }

@@ -1,8 +1,5 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.core.session.RequestValidator;
-import io.patchbay.core.session.RouterSession;
-import io.patchbay.wamp.Message;
 
 /** A procedure implemented by the router. */
 interface MetaProcedure {
@@ -12,13 +9,4 @@ interface MetaProcedure {
      * @throws MetaCallException if the call is invalid
      */
     void handle(MetaCall call);
-
-    /** Handles a CALL message, and responds with ERROR if the call is invalid. */
-    default void invoke(RouterSession caller, Message.Call message) {
-        try {
-            handle(new MetaCall(caller, message));
-        } catch (MetaCallException e) {
-            RequestValidator.of(caller, message).reject(e.error, String.valueOf(e.getMessage()));
-        }
-    }
 }

@@ -7,12 +7,12 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
-import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -64,8 +64,8 @@ final class ScatterGather {
     /** The decoded results of a {@link #query}. */
     private final List<List<?>> lists = new ArrayList<>();
 
-    /** The part of the results that is charged to the caller until they are merged. */
-    private long chargedBytes;
+    /** Charges the results to the caller until they have been used. */
+    private final DecodeBudget budget;
 
     private Message.@Nullable Error errorResponse;
 
@@ -78,6 +78,7 @@ final class ScatterGather {
             Consumer<ScatterGather> onComplete) {
         this.caller = caller;
         this.strategy = strategy;
+        this.budget = caller.openDecodeBudget(Long.MAX_VALUE);
         this.onComplete = onComplete;
     }
 
@@ -88,7 +89,14 @@ final class ScatterGather {
     static CompletionStage<ScatterGather> query(
             RouterSession caller, Realm realm, Uri procedure, Payload arguments) {
         var completion = new CompletableFuture<ScatterGather>();
-        var gather = new ScatterGather(caller, null, completion::complete);
+        var gather =
+                new ScatterGather(
+                        caller,
+                        null,
+                        responses -> {
+                            completion.complete(responses);
+                            responses.release();
+                        });
         RemoteRealm[] peers = realm.remoteRealms();
         if (peers.length == 0) {
             completion.complete(gather);
@@ -126,20 +134,26 @@ final class ScatterGather {
      * that time out are listed in the response details.
      */
     static void call(
-            RouterSession caller,
+            MetaCall original,
             Message.Call call,
             MergeStrategy strategy,
             int limit,
             RemoteRealm[] peers,
             MetaProcedure local) {
+        RouterSession caller = original.caller();
+        long request = call.request();
         Runnable resume = caller.suspend();
         Consumer<ScatterGather> onComplete =
-                responses -> responses.respond(call.request(), strategy, limit, resume);
+                responses -> {
+                    original.end();
+                    responses.respond(request, strategy, limit, resume);
+                };
         var gather = new ScatterGather(caller, strategy, onComplete);
         gather.scatter(peers, call.procedure(), call.payload().detach());
         gather.pendingNodes.add(LOCAL_NODE);
         Consumer<Message.ToClient> reply = response -> gather.onResponse(LOCAL_NODE, response);
-        local.invoke(SurrogateSession.open(caller, SurrogateSession.NODE_IDENTITY, reply), call);
+        MetaCall.invoke(
+                local, SurrogateSession.open(caller, SurrogateSession.NODE_IDENTITY, reply), call);
     }
 
     private void scatter(RemoteRealm[] peers, Uri procedure, Payload arguments) {
@@ -167,11 +181,7 @@ final class ScatterGather {
             return;
         }
         if (response instanceof Message.Result result) {
-            if (strategy == null) {
-                lists.add((List<?>) result.payload().args().get(0));
-            } else {
-                addResult(result.payload());
-            }
+            addResult(node, result.payload());
             if (strategy == MergeStrategy.ANY) {
                 pendingNodes.clear();
                 unreachableNodes.clear();
@@ -188,18 +198,29 @@ final class ScatterGather {
         }
     }
 
-    private void addResult(Payload result) {
-        long bytes = result.heapSize();
-        if (bytes <= MetaCall.UNCHARGED_BYTES) {
-            results.add(result.detach());
-        } else if (caller.memory().account().tryReserve(bytes, Use.TRAFFIC)) {
-            chargedBytes += bytes;
-            results.add(result.detach());
-        } else {
-            errorResponse =
-                    Message.Error.of(
-                            Message.CALL, 1, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+    private void addResult(String node, Payload result) {
+        try {
+            if (strategy == null) {
+                lists.add((List<?>) result.decode(budget).args().get(0));
+            } else {
+                budget.charge(result.heapSize());
+                results.add(result.detach());
+            }
+        } catch (DecodeLimitException e) {
+            failedNodes.add(node);
+            errorResponse = exhausted(1);
         }
+    }
+
+    private static Message.Error exhausted(long request) {
+        return Message.Error.of(
+                Message.CALL, request, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+    }
+
+    /** The query to a node that has not responded still references this object. */
+    private void release() {
+        results.clear();
+        budget.close();
     }
 
     private void complete() {
@@ -218,12 +239,12 @@ final class ScatterGather {
         Consumer<Message.ToClient> send =
                 response -> {
                     resume.run();
-                    caller.memory().account().adjust(-chargedBytes);
+                    release();
                     if (!caller.send(response)) {
                         caller.send(tooLarge(request, details, MetaCall.TOO_LARGE));
                     }
                 };
-        if (chargedBytes <= MAX_INLINE_MERGE_BYTES) {
+        if (budget.usedBytes() <= MAX_INLINE_MERGE_BYTES) {
             send.accept(merge(request, details, strategy, limit));
         } else {
             CompletableFuture.supplyAsync(() -> merge(request, details, strategy, limit))
@@ -246,9 +267,9 @@ final class ScatterGather {
                     Message.CALL, request, details, failure.error(), failure.payload());
         }
         try {
-            return new Message.Result(request, details, strategy.merge(results, limit));
+            return new Message.Result(request, details, strategy.merge(results, limit, budget));
         } catch (DecodeLimitException e) {
-            return tooLarge(request, details, "the decoded result is too large");
+            return exhausted(request);
         } catch (MetaCallException e) {
             return Message.Error.of(Message.CALL, request, e.error, String.valueOf(e.getMessage()));
         }
@@ -308,6 +329,6 @@ final class ScatterGather {
         List<String> nodes = List.copyOf(unansweredNodes());
         return nodes.isEmpty()
                 ? response
-                : Payload.of(response.args(), Map.of(UNANSWERED_NODES, nodes));
+                : Payload.of(response.values().args(), Map.of(UNANSWERED_NODES, nodes));
     }
 }

@@ -15,7 +15,6 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
 /** All testaments of one session. Confined to the session's event loop. */
 final class SessionTestaments {
     private static final int MAX_TOTAL_BYTES = 64 << 10;
-    private static final int TESTAMENT_BYTES = 128;
+    private static final int TESTAMENT_BYTES = 256;
 
     /**
      * The testament scope. Session resumption is not supported, so both scopes are published when
@@ -73,9 +72,8 @@ final class SessionTestaments {
         long bytes =
                 SizeEstimator.encodedSizeOf(message.topic().toString())
                         + SizeEstimator.encodedSizeOf(message.options().asMap())
-                        + SizeEstimator.encodedSizeOf(message.payload().args())
-                        + SizeEstimator.encodedSizeOf(message.payload().kwargs());
-        long heapBytes = TESTAMENT_BYTES + DecodeBudget.sizeOf(encode(message));
+                        + SizeEstimator.encodedSize(message.payload());
+        long heapBytes = TESTAMENT_BYTES + message.heapSize();
         boolean fits =
                 bytes + all().mapToLong(Testament::bytes).sum() <= MAX_TOTAL_BYTES
                         && tryCharge(heapBytes);
@@ -146,8 +144,8 @@ final class SessionTestaments {
         return List.of(
                 message.topic().toString(),
                 message.options().asMap(),
-                message.payload().args(),
-                message.payload().kwargs());
+                message.payload().values().args(),
+                message.payload().values().kwargs());
     }
 
     /** Adds the testaments produced by {@link #encode} on another node, preserving their order. */

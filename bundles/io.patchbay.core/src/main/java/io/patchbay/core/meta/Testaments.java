@@ -21,6 +21,8 @@ import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.AttributeLimitException;
+import io.patchbay.wamp.codec.MessageCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +124,9 @@ final class Testaments {
         Dict kwargs = MetaCall.dict("kwargs", call.get(2));
         Publish message = SessionTestaments.message(topic, options, args, kwargs);
         Feature missing = realm.policy().findDisabledFeature(Message.PUBLISH, options);
-        if (missing != null) {
+        if (options.heapSize() > MessageCodec.MAX_DECODED_DICT_BYTES) {
+            call.reject(WampError.PAYLOAD_SIZE_EXCEEDED, AttributeLimitException.TEXT);
+        } else if (missing != null) {
             call.reject(
                     WampError.OPTION_NOT_ALLOWED,
                     "feature " + missing.wireName() + " is disabled in this realm");
@@ -138,11 +142,11 @@ final class Testaments {
 
     private void add(MetaCall call, SessionTestaments.Scope scope, Publish message) {
         RouterSession session = call.caller();
-        if (Broker.validatePublishOrReject(call.validator(), message)) {
+        if (call.passes(validator -> Broker.validatePublishOrReject(validator, message))) {
             SessionTestaments testaments =
                     bySession.computeIfAbsent(session.id(), id -> open(session));
             if (testaments.add(scope, message)) {
-                replicate(testaments, call::respond);
+                replicateAndRespond(testaments, call);
             } else {
                 call.reject(
                         WampError.UNAVAILABLE,
@@ -164,8 +168,19 @@ final class Testaments {
             call.respond();
         } else {
             testaments.flush(scope);
-            replicate(testaments, call::respond);
+            replicateAndRespond(testaments, call);
         }
+    }
+
+    /** Pauses the caller meanwhile, because even a short call sends all its testaments. */
+    private void replicateAndRespond(SessionTestaments testaments, MetaCall call) {
+        Runnable resume = call.caller().suspend();
+        replicate(
+                testaments,
+                () -> {
+                    resume.run();
+                    call.respond();
+                });
     }
 
     /** Publishes the testaments and deletes their replica. Runs on the session's event loop. */

@@ -276,6 +276,7 @@ public final class Realm implements RealmPeers {
             Arrays.stream(advertisingRealms).forEach(RemoteRealm::releaseMemory);
         }
         meta.releaseMemory();
+        policy.handOffMemory().close();
         sessions.values().forEach(member -> member.session().memory().account().close());
         forEachSession(
                 member -> member.session().shutDownOnLoop(WampError.CLOSE_REALM, Dict.EMPTY));

@@ -26,8 +26,8 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.AttributeLimitException;
 import io.patchbay.wamp.codec.ProtocolViolationException;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -134,8 +134,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
      */
     public void handle(Message message) {
         if (requestQueue.isWaiting() && !isResponse(message)) {
-            Message detached = message.detach();
-            requestQueue.add(sizeOf(message), () -> handle(detached));
+            requestQueue.add(message, this::handle);
             return;
         }
         if (hasNewRoutes && message instanceof Message.Call && deferUntilRoutesApplied(message)) {
@@ -148,12 +147,47 @@ public final class RealmSession implements OutboundQueue.GapListener {
         if (permissions.requiresAsyncCheck()) {
             authorizeAndProcess(message, permissions);
         } else if (awaitsAuthorizers(message)) {
-            requestQueue.await(
-                    session.context().authorizersAvailable(),
-                    sizeOf(message),
-                    () -> handle(message));
+            requestQueue.await(session.context().authorizersAvailable(), message, this::handle);
         } else {
             process(message);
+        }
+    }
+
+    /**
+     * Fails the request or call of a message whose options or details are too large.
+     *
+     * @throws ProtocolViolationException if the message belongs to neither
+     */
+    public void refuseOversized(Message message) {
+        if (requestQueue.isWaiting() && !isResponse(message)) {
+            requestQueue.add(message, this::refuseOversized);
+            return;
+        }
+        Dealer dealer = realm.dealer();
+        Uri error = WampError.PAYLOAD_SIZE_EXCEEDED;
+        String text = AttributeLimitException.TEXT;
+        switch (message) {
+            case Message.Call m -> refuseCall(m, error, text);
+            case Message.Request m -> reject(checkRequestId(m), error, text);
+            case Message.Yield m ->
+                    dealer.refuseResponse(
+                            dealerSession, m.request(), !completesCall(m), error, text);
+            case Message.Error m ->
+                    dealer.refuseResponse(
+                            dealerSession, checkRequestType(m).request(), false, error, text);
+            case Message.Cancel m -> dealer.abort(dealerSession, m.request(), error, text);
+            default -> throw new ProtocolViolationException(text);
+        }
+    }
+
+    private void refuseCall(Message.Call message, Uri error, String text) {
+        boolean isContinuation = trackProgressiveCall(message);
+        if (dealerSession.calls().get(message.request()) != null) {
+            realm.dealer().abort(dealerSession, message.request(), error, text);
+        } else if (isContinuation || isLateContinuation(message)) {
+            session.counters().lateCallPartsDropped.increment();
+        } else {
+            reject(checkRequestId(message), error, text);
         }
     }
 
@@ -167,12 +201,12 @@ public final class RealmSession implements OutboundQueue.GapListener {
         if (applied.isDone()) {
             return false;
         }
-        Message detached = call.detach();
+
         awaitsRoutes = true;
         requestQueue.await(
                 applied,
-                sizeOf(call),
-                () -> {
+                call,
+                detached -> {
                     awaitsRoutes = false;
                     handle(detached);
                 });
@@ -185,8 +219,8 @@ public final class RealmSession implements OutboundQueue.GapListener {
         if (writable.isDone()) {
             return false;
         }
-        Message detached = publish.detach();
-        requestQueue.await(writable, sizeOf(publish), () -> handle(detached));
+
+        requestQueue.await(writable, publish, this::handle);
         return true;
     }
 
@@ -217,7 +251,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
     /** Cancels a call of an in-process client, after any requests that await authorization. */
     public void abandonCall(long request) {
         if (requestQueue.isWaiting()) {
-            requestQueue.add(Long.BYTES, () -> abandonCall(request));
+            requestQueue.add(() -> abandonCall(request));
         } else {
             realm.dealer().abandon(dealerSession, request);
         }
@@ -226,8 +260,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
     private void authorizeAndProcess(Message message, SessionPermissions permissions) {
         if (permissions instanceof SuspendedSecurity.Permissions suspended
                 && !isResponse(message)) {
-            Message detached = message.detach();
-            requestQueue.await(suspended.resumed(), sizeOf(message), () -> handle(detached));
+            requestQueue.await(suspended.resumed(), message, this::handle);
             return;
         }
         AuthorizationRequest request = authorizationRequest(message);
@@ -238,39 +271,14 @@ public final class RealmSession implements OutboundQueue.GapListener {
         } else if (decision.isDone()) {
             session.authorization().runAuthorized(request, decision.join(), () -> process(message));
         } else {
-            Message detached = message.detach();
             requestQueue.await(
                     decision,
-                    sizeOf(message),
-                    () ->
+                    message,
+                    detached ->
                             session.authorization()
                                     .runAuthorized(
                                             request, decision.join(), () -> process(detached)));
         }
-    }
-
-    /** Returns the estimated size in bytes of a deferred message. */
-    private static long sizeOf(Message message) {
-        Dict options =
-                switch (message) {
-                    case Message.Call m -> m.options();
-                    case Message.Publish m -> m.options();
-                    case Message.Subscribe m -> m.options();
-                    case Message.Register m -> m.options();
-                    case Message.Cancel m -> m.options();
-                    default -> Dict.EMPTY;
-                };
-        long uri =
-                switch (message) {
-                    case Message.Call m -> m.procedure().toString().length();
-                    case Message.Publish m -> m.topic().toString().length();
-                    case Message.Subscribe m -> m.topic().toString().length();
-                    case Message.Register m -> m.procedure().toString().length();
-                    default -> 0;
-                };
-        int payload =
-                message instanceof Message.WithPayload carrier ? carrier.payload().length() : 0;
-        return DecodeBudget.sizeOf(options.asMap()) + 2 * uri + payload;
     }
 
     /**
@@ -307,10 +315,10 @@ public final class RealmSession implements OutboundQueue.GapListener {
         };
     }
 
-    /** Runs a task after all messages received so far have been handled. */
-    public void whenHandled(Runnable task) {
+    /** Runs the task for a GOODBYE after all earlier messages have been handled. */
+    public void whenHandled(Message.Goodbye goodbye, Runnable task) {
         if (requestQueue.isWaiting()) {
-            requestQueue.add(0, task);
+            requestQueue.add(goodbye, detached -> task.run());
         } else {
             task.run();
         }
@@ -442,15 +450,16 @@ public final class RealmSession implements OutboundQueue.GapListener {
         return new ProtocolViolationException("received " + name + " in an established session");
     }
 
+    private void reject(Message.Request request, Uri error, String text) {
+        RequestValidator.of(session, request)
+                .silentIf(request instanceof Message.Publish publish && !mayBeAcknowledged(publish))
+                .reject(error, text);
+    }
+
     private void reject(Message message, Uri error, RuntimeException e) {
         String text = String.valueOf(e.getMessage());
         switch (message) {
-            case Message.Request m ->
-                    RequestValidator.of(session, m)
-                            .silentIf(
-                                    m instanceof Message.Publish publish
-                                            && !mayBeAcknowledged(publish))
-                            .reject(error, text);
+            case Message.Request m -> reject(m, error, text);
             // Clients cannot handle an ERROR for CANCEL; the call continues.
             case Message.Cancel m when e instanceof FeatureDisabledException ->
                     session.counters().rejected(error);

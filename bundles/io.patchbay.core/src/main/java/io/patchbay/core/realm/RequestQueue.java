@@ -2,10 +2,12 @@ package io.patchbay.core.realm;
 
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Message;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Queues a session's messages in order while one of them waits for its authorization or for other
@@ -20,6 +22,8 @@ final class RequestQueue {
      * most messages are not calls, so a low limit of pending calls must not apply.
      */
     private static final int MIN_CAPACITY = 100_000;
+
+    private static final int TASK_BYTES = 192;
 
     private final RouterSession session;
     private final SessionOutput output;
@@ -41,22 +45,28 @@ final class RequestQueue {
     }
 
     /**
-     * Suspends the queue until the stage completes, normally or exceptionally, then runs the task
-     * ahead of all others.
+     * Suspends the queue until the stage completes, normally or exceptionally, then handles the
+     * detached message ahead of all others.
      */
-    void await(CompletionStage<?> stage, long size, Runnable task) {
-
+    void await(CompletionStage<?> stage, Message message, Consumer<Message> handler) {
+        Message detached = message.detach();
         isWaiting = true;
-        tasks.addFirst(charged(size, task));
+        tasks.addFirst(charged(detached.heapSize(), () -> handler.accept(detached)));
         stage.whenComplete((result, failure) -> session.loop().execute(this::drain));
     }
 
-    /**
-     * Appends a task.
-     *
-     * @param size the size of its message in bytes
-     */
-    void add(long size, Runnable task) {
+    /** Appends a message, which the handler gets in detached form. */
+    void add(Message message, Consumer<Message> handler) {
+        Message detached = message.detach();
+        add(detached.heapSize(), () -> handler.accept(detached));
+    }
+
+    /** Appends a task that holds no client data. */
+    void add(Runnable task) {
+        add(0, task);
+    }
+
+    private void add(long size, Runnable task) {
         if (tasks.size() >= Math.max(MIN_CAPACITY, session.limits().maxPendingCalls())) {
             session.closeSlowConsumer(
                     "too many requests are waiting for authorization or other nodes");
@@ -72,9 +82,9 @@ final class RequestQueue {
     }
 
     private Runnable charged(long size, Runnable task) {
-        session.memory().charge(size);
+        session.memory().charge(TASK_BYTES + size);
         return () -> {
-            session.memory().release(size);
+            session.memory().release(TASK_BYTES + size);
             task.run();
         };
     }

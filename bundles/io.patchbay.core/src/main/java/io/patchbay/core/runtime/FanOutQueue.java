@@ -3,6 +3,7 @@ package io.patchbay.core.runtime;
 import static io.patchbay.support.concurrent.IncrementalTaskQueue.BATCH_SIZE;
 
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.wamp.HeapSized;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * The events with many subscribers that one event loop delivers in batches. Confined to that event
@@ -29,7 +31,7 @@ public final class FanOutQueue {
     }
 
     /** One event for the subscribers of one subscription. */
-    public interface FanOut {
+    public interface FanOut extends HeapSized {
         /**
          * Returns the subscribers, as the same object for each event of the subscription. An
          * iterator must return all that stay subscribed, and may return them more than once.
@@ -54,7 +56,7 @@ public final class FanOutQueue {
     }
 
     private final LoopState loopState;
-    private final long maxBytes;
+
     private final List<Entry> entries = new ArrayList<>();
 
     /** Includes the events that are on their way to this event loop. */
@@ -75,35 +77,48 @@ public final class FanOutQueue {
     /** The number of entries when the sweep started, all of which it delivers to its receivers. */
     private int sweptEntries;
 
-    FanOutQueue(LoopState loopState, long maxBytes) {
+    FanOutQueue(LoopState loopState) {
         this.loopState = loopState;
-        this.maxBytes = maxBytes;
-    }
-
-    /** Returns whether an event that holds that many bytes may be submitted. Thread-safe. */
-    public boolean accepts(long bytes) {
-        return bytes <= maxBytes;
     }
 
     /**
-     * Applies back-pressure to the publisher, on whose event loop this must be called.
-     *
-     * @return the task that queues the event, to be run on this queue's event loop
+     * A small part of the backlog, because the events are also held in each serializer's format.
      */
-    public Runnable submit(FanOut fanOut, int bytes, FlowControlled publisher) {
-        boolean pauses = submittedBytes.addAndGet(bytes) > maxBytes / PAUSE_DIVISOR;
+    private long maxBytes() {
+        return loopState.maxBacklogBytes() / 8;
+    }
+
+    /** Returns whether an event is small enough to be submitted. Thread-safe. */
+    public boolean accepts(HeapSized event) {
+        return event.heapSize() <= maxBytes();
+    }
+
+    /**
+     * Queues an event and applies back-pressure to the publisher, on whose event loop this must be
+     * called.
+     *
+     * @param handOff runs a task on this queue's event loop, or refuses it
+     * @return whether the event was accepted
+     */
+    public boolean submit(FanOut fanOut, FlowControlled publisher, Predicate<Runnable> handOff) {
+        int bytes = (int) fanOut.heapSize();
+        boolean pauses = submittedBytes.addAndGet(bytes) > maxBytes() / PAUSE_DIVISOR;
         if (pauses) {
             publisher.pause();
         }
         var entry = new Entry(fanOut, bytes, pauses ? publisher : null);
-        return () -> add(entry);
+        boolean isAccepted = handOff.test(() -> add(entry));
+        if (!isAccepted) {
+            release(entry);
+        }
+        return isAccepted;
     }
 
     private void add(Entry entry) {
         entries.add(entry);
         queuedBytes += entry.bytes;
         // Some publishers cannot be paused, and the limit on memory takes precedence over latency.
-        while (queuedBytes > maxBytes && catchUpDepth == 0) {
+        while (queuedBytes > maxBytes() && catchUpDepth == 0) {
             advance();
         }
         if (!isScheduled) {
@@ -149,9 +164,13 @@ public final class FanOutQueue {
         Entry first = entries.removeFirst();
         firstSequence++;
         queuedBytes -= first.bytes;
-        submittedBytes.addAndGet(-first.bytes);
-        if (first.pausedPublisher != null) {
-            first.pausedPublisher.resumeLater();
+        release(first);
+    }
+
+    private void release(Entry entry) {
+        submittedBytes.addAndGet(-entry.bytes);
+        if (entry.pausedPublisher != null) {
+            entry.pausedPublisher.resumeLater();
         }
     }
 

@@ -12,6 +12,17 @@ public interface FlowControlled extends Sender {
         return loopState().loop();
     }
 
+    /** Returns the memory that is charged for the source's queued messages. Thread-safe. */
+    HandOffMemory handOffMemory();
+
+    /**
+     * Returns what must be paused to stop the source's messages at once, which other sources may
+     * share. Must be called on the source's event loop.
+     */
+    default FlowControlled input() {
+        return this;
+    }
+
     /**
      * Pauses reading until a matching {@link #resume}. Pauses are reference-counted. Thread-safe.
      */

@@ -2,6 +2,7 @@ package io.patchbay.core.runtime;
 
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,9 @@ public final class LoopRegistry {
     /** Acquires a reference to the event loop's state, creating it if necessary. */
     public synchronized LoopState acquire(EventLoopExecutor loop) {
         LoopEntry entry = entries.computeIfAbsent(loop, LoopEntry::new);
-        entry.referenceCount++;
+        if (entry.referenceCount++ == 0) {
+            divideBacklog();
+        }
         return entry.state;
     }
 
@@ -39,8 +42,17 @@ public final class LoopRegistry {
         LoopEntry entry = entries.get(loop);
         if (entry != null && --entry.referenceCount == 0) {
             entries.remove(loop);
+            divideBacklog();
             releasedCounts.add(entry.state.counts());
         }
+    }
+
+    private void divideBacklog() {
+        entries.values()
+                .forEach(
+                        entry ->
+                                entry.state.limitBacklog(
+                                        MemoryPolicy.LOOP_QUEUES.bytes() / entries.size()));
     }
 
     public synchronized List<LoopState> all() {

@@ -2,9 +2,8 @@ package io.patchbay.core.runtime;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
-import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryPolicy;
-import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.codec.CodecCache;
 
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,28 +13,18 @@ import java.util.concurrent.atomic.AtomicLong;
  * counts may be read from any thread.
  */
 public final class LoopState {
-    /** Senders are paused above this. */
-    private static final long MAX_BACKLOG_BYTES =
-            Math.min(
-                    16L << 20,
-                    MemoryPolicy.LOOP_QUEUES.bytes() / Runtime.getRuntime().availableProcessors());
-
-    /**
-     * A small part of the backlog, because the events are also held in each serializer's format.
-     */
-    private static final long MAX_FAN_OUT_BYTES = MAX_BACKLOG_BYTES / 8;
-
-    private static final int TASK_OVERHEAD_BYTES = 128;
+    private static final long MAX_BACKLOG_BYTES = 16L << 20;
 
     private final EventLoopExecutor loop;
     private final CodecCache codecs = new CodecCache();
     private final MessageCounts counts = new MessageCounts();
     private final TimerWheel deadlines;
     private final IncrementalTaskQueue incrementalTasks;
-    private final FanOutQueue fanOuts = new FanOutQueue(this, MAX_FAN_OUT_BYTES);
+    private final FanOutQueue fanOuts = new FanOutQueue(this);
     private final AtomicLong backlog = new AtomicLong();
-    private final MemoryAccount excess =
-            NodeMemory.SHARED.handOffs().openUnsheddable("an event loop's queue");
+
+    /** Senders are paused above this. */
+    private volatile long maxBacklogBytes = MAX_BACKLOG_BYTES;
 
     public LoopState(EventLoopExecutor loop) {
         this.loop = loop;
@@ -69,30 +58,61 @@ public final class LoopState {
         return counts;
     }
 
+    /** Sets this event loop's share of {@link MemoryPolicy#LOOP_QUEUES}. Thread-safe. */
+    public void limitBacklog(long bytes) {
+        maxBacklogBytes = Math.min(MAX_BACKLOG_BYTES, bytes);
+    }
+
+    long maxBacklogBytes() {
+        return maxBacklogBytes;
+    }
+
     /**
      * Runs a task inline if the sender uses this event loop, otherwise queues it behind the
-     * sender's earlier tasks. Applies back-pressure to the sender to keep the queue bounded.
+     * sender's earlier tasks. If the queue is full, pauses the sender and charges the task to its
+     * realm.
      *
-     * @param bytes the payload size of the task
+     * @param data what the task retains
+     * @return {@code false} if the task is refused; see {@link HandOffMemory#EXHAUSTED}
      */
-    public void run(FlowControlled sender, int bytes, Runnable task) {
+    public boolean tryRun(FlowControlled sender, HeapSized data, Runnable task) {
+        if (sender.loopState() == this) {
+            task.run();
+            return true;
+        }
+        return tryEnqueue(sender, data, task);
+    }
+
+    /** Like {@link #tryRun}, for a task that ends work that was admitted before. */
+    public void run(FlowControlled sender, HeapSized data, Runnable task) {
         if (sender.loopState() == this) {
             task.run();
         } else {
-            enqueue(sender, bytes, task);
+            enqueue(sender, data, task, false);
         }
     }
 
-    /** Queues a task behind all earlier tasks, even if the sender uses this event loop. */
-    public void enqueue(FlowControlled sender, int bytes, Runnable task) {
-        int weight = bytes + TASK_OVERHEAD_BYTES;
-        if (backlog.addAndGet(weight) > MAX_BACKLOG_BYTES) {
-            excess.reserve(weight);
-            sender.pause();
+    /** Like {@link #tryRun}, but queues the task even if the sender uses this event loop. */
+    public boolean tryEnqueue(FlowControlled sender, HeapSized data, Runnable task) {
+        return enqueue(sender, data, task, true);
+    }
+
+    private boolean enqueue(
+            FlowControlled sender, HeapSized data, Runnable task, boolean isRefusable) {
+        long dataBytes = data.heapSize();
+        long weight = dataBytes + HandOffMemory.TASK_BYTES;
+        if (backlog.addAndGet(weight) > maxBacklogBytes) {
+            HandOffMemory memory = sender.handOffMemory();
+            if (!memory.acquire(data, dataBytes, isRefusable)) {
+                backlog.addAndGet(-weight);
+                return false;
+            }
+            FlowControlled paused = memory.isNearLimit() ? sender.input() : sender;
+            paused.pause();
             loop.execute(
                     () -> {
-                        excess.adjust(-weight);
-                        sender.resumeLater();
+                        memory.release(data);
+                        paused.resumeLater();
                     });
         }
         loop.execute(
@@ -100,6 +120,7 @@ public final class LoopState {
                     backlog.addAndGet(-weight);
                     task.run();
                 });
+        return true;
     }
 
     public void received(int type) {
@@ -108,10 +129,5 @@ public final class LoopState {
 
     public void sent(int type) {
         counts.sent(type);
-    }
-
-    /** Stops charging queued tasks, because the event loop may stop without running them. */
-    public void releaseMemory() {
-        excess.close();
     }
 }

@@ -7,6 +7,9 @@ import io.patchbay.core.runtime.Sender;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.SizeEstimator;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 
@@ -49,7 +52,7 @@ public final class OutboundQueue {
         PROGRESSIVE_RESULT(true),
         /** The final result or error of a call. */
         RESULT(false),
-        /** The result that a meta procedure is about to build. It needs only memory. */
+        /** The result of a meta procedure. It needs only memory. */
         META_RESULT(false);
 
         /** Whether finding the queue full makes load balancers avoid the session. */
@@ -93,6 +96,15 @@ public final class OutboundQueue {
     /** Combines the drops of a session into one gap event. */
     private static final Duration GAP_REPORT_DELAY = Duration.ofSeconds(1);
 
+    /** The room that a meta call needs, because its result cannot be refused afterwards. */
+    private static final int META_RESULT_BYTES = 4096;
+
+    /**
+     * Smaller decoded values are charged only once they are encoded, so that a realm without free
+     * memory remains manageable.
+     */
+    private static final int MAX_UNCHECKED_BYTES = 8 * 1024;
+
     private final RouterSession session;
     private final SessionOutput output;
 
@@ -118,10 +130,30 @@ public final class OutboundQueue {
     /**
      * Makes room for a message, and pauses its sender if the queue is congested. Unless the message
      * is refused, the caller passes it to {@link #send} or reports it with {@link #onQueued}.
-     *
-     * @param bytes the length of the payload
      */
-    public Admission offer(Kind kind, int bytes, Sender sender) {
+    public Admission offer(Kind kind, Message.WithPayload message, Sender sender) {
+        return offer(kind, encodedSize(message), sender);
+    }
+
+    /** Returns whether a meta procedure may start, and makes room for a small result. */
+    public boolean hasRoomForMetaResult() {
+        return reserveMemory(output.pendingBytes(), META_RESULT_BYTES);
+    }
+
+    /** Returns about the size that a message will have in the queue, if that is significant. */
+    private static int encodedSize(Message.WithPayload message) {
+        Dict attributes = message.attributes();
+        Payload payload = message.payload();
+        if (attributes.heapSize() + payload.heapSize() - payload.length() <= MAX_UNCHECKED_BYTES) {
+            return payload.length();
+        }
+        long bytes =
+                SizeEstimator.encodedSizeOf(attributes.asMap())
+                        + SizeEstimator.encodedSize(payload);
+        return (int) Math.min(bytes, Integer.MAX_VALUE);
+    }
+
+    private Admission offer(Kind kind, int bytes, Sender sender) {
         long pending = output.pendingBytes();
         if (isCongested(pending) && kind != Kind.META_RESULT) {
             return offerWhileCongested(kind, bytes, sender.flowControlFor(session.id()));
@@ -214,8 +246,7 @@ public final class OutboundQueue {
                         ? offer(Kind.EVENT, bytes, publisher)
                         : sendShared(shared, publisher);
         if (admission.isRefused() || (shared == null && !output.send(event))) {
-            onEventDropped();
-            session.countDrop();
+            onEventsDropped(1);
             trace.step(TraceStep.Kind.DROPPED, session, admission.dropCause(), Payload.EMPTY);
             return;
         }
@@ -245,11 +276,16 @@ public final class OutboundQueue {
         gapListener = listener;
     }
 
-    private void onEventDropped() {
-        session.counters().eventsDropped.increment();
-        if (missedEvents++ == 0 && session.isOpen()) {
+    /** Counts events that the session did not get, and reports them to it as a gap. */
+    public void onEventsDropped(int count) {
+        session.counters().eventsDropped.add(count);
+        for (int i = 0; i < count; i++) {
+            session.countDrop();
+        }
+        if (missedEvents == 0 && session.isOpen()) {
             gapTimer = session.loop().schedule(this::reportGap, GAP_REPORT_DELAY);
         }
+        missedEvents += count;
     }
 
     private void reportGap() {

@@ -1,5 +1,6 @@
 package io.patchbay.core.session;
 
+import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.runtime.RealmCounters;
 import io.patchbay.spi.realm.Conventions;
 import io.patchbay.spi.realm.DisclosurePolicy;
@@ -23,6 +24,7 @@ import java.util.Set;
 /** The current security policy, rules and features of a realm. Thread-safe. */
 public final class RealmPolicy {
     private final RealmMemory memory;
+    private final HandOffMemory handOffMemory;
     private final RealmCounters counters;
     private volatile RealmSecurity security;
     private volatile RealmRules rules;
@@ -32,6 +34,8 @@ public final class RealmPolicy {
 
     public RealmPolicy(RealmSecurity security, RealmMemory memory) {
         this.memory = memory;
+        this.handOffMemory =
+                new HandOffMemory(memory.handOffs().openUnsheddable("realm " + security.uri()));
         this.counters = new RealmCounters(security.uri());
         update(security);
     }
@@ -39,6 +43,10 @@ public final class RealmPolicy {
     /** Returns the realm's memory budget. */
     public RealmMemory memory() {
         return memory;
+    }
+
+    public HandOffMemory handOffMemory() {
+        return handOffMemory;
     }
 
     public RealmCounters counters() {

@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
@@ -17,6 +18,7 @@ import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -136,14 +138,14 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Charges the session itself; {@link #close} releases it. */
     public void chargeSession() {
-        Dict extra = identity.authextra();
-        long extraBytes = extra.isEmpty() ? 0 : DecodeBudget.sizeOf(extra.asMap());
+
         long roleBytes = identity.roles().isEmpty() ? 0 : DecodeBudget.sizeOf(identity.roles());
         memory.account()
                 .reserve(
                         SessionMemory.SESSION_BYTES
                                 + identity.authid().length()
-                                + extraBytes
+                                + identity.authextra().heapSize()
+                                + attributes.heapSize()
                                 + roleBytes);
     }
 
@@ -210,8 +212,18 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     /** Runs a task of another session on this session's event loop; see {@link LoopState#run}. */
-    public void handOff(FlowControlled sender, int bytes, Runnable task) {
-        loopState.run(sender, bytes, task);
+    public void handOff(FlowControlled sender, HeapSized data, Runnable task) {
+        loopState.run(sender, data, task);
+    }
+
+    /** Like {@link #handOff}, for a message that can be refused; see {@link LoopState#tryRun}. */
+    public boolean tryHandOff(FlowControlled sender, HeapSized data, Runnable task) {
+        return loopState.tryRun(sender, data, task);
+    }
+
+    @Override
+    public HandOffMemory handOffMemory() {
+        return policy.handOffMemory();
     }
 
     /**
@@ -231,10 +243,7 @@ public final class RouterSession implements Session, FlowControlled {
     public synchronized void modifyAttributes(UnaryOperator<Dict> change) {
         Dict before = attributes;
         attributes = change.apply(before);
-        memory.account()
-                .adjust(
-                        DecodeBudget.sizeOf(attributes.asMap())
-                                - DecodeBudget.sizeOf(before.asMap()));
+        memory.account().adjust(attributes.heapSize() - before.heapSize());
     }
 
     public SessionContext context() {
@@ -303,14 +312,19 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     /**
-     * Pauses reading from the client during an asynchronous operation.
+     * Pauses reading from the client during an asynchronous operation. The session's memory stays
+     * charged meanwhile, even if the session ends.
      *
      * @return a callback that resumes reading; it must run exactly once, on this session's event
      *     loop
      */
     public Runnable suspend() {
         output.pause();
-        return output::resume;
+        Runnable release = memory.account().retain();
+        return () -> {
+            release.run();
+            output.resume();
+        };
     }
 
     @Override

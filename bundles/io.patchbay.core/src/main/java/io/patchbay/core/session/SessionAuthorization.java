@@ -44,8 +44,11 @@ public final class SessionAuthorization {
             task.run();
             return;
         }
+        // The task and its data stay reachable even if the session ends.
+        Runnable release = session.memory().account().retain();
         Consumer<AuthorizerDecision> proceed =
                 decision -> {
+                    release.run();
                     if (decision == AuthorizerDecision.RETRY) {
                         whenReady(action, uri, match, options, task);
                     } else {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Gives each node of a {@link RouterKit} its event logs, which replicate to each other. */
-final class EventLogFixture implements AutoCloseable {
+public final class EventLogFixture implements AutoCloseable {
     static final Duration EXPIRY = Duration.ofMinutes(5);
 
     private final RouterKit kit;
@@ -33,7 +33,7 @@ final class EventLogFixture implements AutoCloseable {
             String self, Set<String> members, Set<String> removed, Set<String> reachable)
             implements Membership {}
 
-    EventLogFixture(RouterKit kit, Path directory) {
+    public EventLogFixture(RouterKit kit, Path directory) {
         this.kit = kit;
         this.directory = directory;
         this.loop = kit.loop(0);
@@ -51,7 +51,7 @@ final class EventLogFixture implements AutoCloseable {
     }
 
     /** Adds members to the realm, written with single quotes. */
-    void configure(String settings) {
+    public void configure(String settings) {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"", settings.replace('\'', '"') + ", \"authmethods\""));

@@ -7,6 +7,7 @@ import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,7 @@ class HistoryEventCompatibilityTest {
 
         for (Map<String, byte[]> samples : FROZEN.ofSupportedVersions()) {
             var logged = new LoggedEvent(1, 2, Uri.of("com.example.topic"), samples.get("event"));
-            HistoryEvent decoded = HistoryEvent.decode(logged, format -> null);
+            HistoryEvent decoded = HistoryEvent.decode(logged, format -> null, new DecodeBudget());
             assertThat(decoded.details().asMap()).isEqualTo(event.details().asMap());
             assertThat(decoded.payload().args()).containsExactly("order", 1L);
         }

@@ -30,6 +30,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,18 @@ class HistoryReadTest {
     private static Message.Error error(TestClient client, Object... keywords) {
         call(client, TOPIC, keywords);
         return client.next(Message.Error.class);
+    }
+
+    @Test
+    void refusesAReadWithoutAGapIfTheDecodedEventFindsNoMemory() {
+        publish(Collections.nCopies(5000, Map.of()));
+
+        kit.nodes().forEach(node -> node.memory().setLimit(1 << 20));
+        assertThat(error(alice, "start", "earliest").error()).isEqualTo(WampError.UNAVAILABLE);
+
+        kit.nodes().forEach(node -> node.memory().setLimit(2 << 20));
+        assertThat(read(alice, "start", "earliest").values).hasSize(1);
+        assertThat(read(alice, "start", "earliest").values).hasSize(1);
     }
 
     @Test

@@ -7,7 +7,9 @@ import io.patchbay.core.RouterKit;
 import io.patchbay.core.session.OutboundQueue.Admission;
 import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
@@ -65,10 +67,13 @@ class OutboundQueueTest {
             queue = session(output).queue();
             senderOutput.pauses = 0;
             output.pending = Math.min((long) (limits * LIMIT), 129L * LIMIT);
-            queue.offer(Kind.RESULT, 0, session(new Output())); // admits what is already queued
+            queue.offer(
+                    Kind.RESULT,
+                    message(0),
+                    session(new Output())); // admits what is already queued
             output.pending = (long) (limits * LIMIT);
 
-            assertThat(queue.offer(kind, 100, sender)).as("%s", kind).isEqualTo(expected);
+            assertThat(queue.offer(kind, message(100), sender)).as("%s", kind).isEqualTo(expected);
             kit.settle();
             assertThat(senderOutput.pauses).isEqualTo(expected == Admission.ACCEPTED ? 0 : 1);
         }
@@ -79,15 +84,15 @@ class OutboundQueueTest {
     void refusesEveryKindWithoutMemory(Kind kind) {
         kit.memory().setLimit(1 << 20);
 
-        assertThat(queue.offer(kind, 1 << 20, sender)).isEqualTo(Admission.NO_MEMORY);
+        assertThat(queue.offer(kind, message(1 << 20), sender)).isEqualTo(Admission.NO_MEMORY);
     }
 
     @Test
     void resumesTheSenderAndEndsTheOverloadWhenDrained() {
         output.pending = 2 * LIMIT;
-        queue.offer(Kind.EVENT, 100, sender);
+        queue.offer(Kind.EVENT, message(100), sender);
         assertThat(queue.isOverloaded()).isFalse();
-        queue.offer(Kind.INVOCATION, 100, sender);
+        queue.offer(Kind.INVOCATION, message(100), sender);
         assertThat(queue.isOverloaded()).isTrue();
         kit.settle();
         assertThat(senderOutput.pauses).isOne();
@@ -98,6 +103,11 @@ class OutboundQueueTest {
 
         assertThat(queue.isOverloaded()).isFalse();
         assertThat(senderOutput.pauses).isZero();
+    }
+
+    private static Message.Result message(int bytes) {
+        return new Message.Result(
+                1, Dict.EMPTY, Payload.encoded(RouterKit.JSON, new byte[bytes], 0, bytes, 1));
     }
 
     private RouterSession session(Output sessionOutput) {

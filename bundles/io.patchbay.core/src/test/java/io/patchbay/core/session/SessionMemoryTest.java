@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The escalation under memory pressure, on a node whose budget is below the session limits. */
@@ -88,7 +87,7 @@ class SessionMemoryTest {
 
     @Test
     void refusesDecodedResultThatExceedsTheBudgetOfTheCaller() {
-        Payload wide = Payload.of(Collections.nCopies(10_000, Map.of()));
+        Payload wide = Payload.of(Collections.nCopies(10_000, "x".repeat(LIMIT / 10_000)));
         LocalSession callee =
                 registerInProcess((details, payload) -> CompletableFuture.completedStage(wide));
         TestClient caller = kit.join(1);

@@ -99,7 +99,7 @@ final class AuditLog {
         new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(target, name, value));
         if (result != null
                 && DESCRIBED_BY_RESULT.contains(operation.name())
-                && result.args().getFirst() instanceof Map<?, ?> members) {
+                && result.values().args().getFirst() instanceof Map<?, ?> members) {
             members.forEach(
                     (key, value) ->
                             addIfIdentifying(target::putIfAbsent, String.valueOf(key), value));
@@ -114,7 +114,9 @@ final class AuditLog {
 
     /** An operation that removes access has the keyword {@code changed} unless it fully applied. */
     private static String outcome(@Nullable Payload result) {
-        if (result != null && result.kwargs().get("changed") instanceof Boolean isChanged) {
+        if (result != null
+                && result.format() == null
+                && result.values().kwargs().get("changed") instanceof Boolean isChanged) {
             return isChanged ? "partial" : "unchanged";
         }
         return "done";

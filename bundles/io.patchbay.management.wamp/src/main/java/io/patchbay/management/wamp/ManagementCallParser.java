@@ -9,7 +9,7 @@ import io.patchbay.api.management.Parameter.Kind;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.RealmDirectory;
-import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.LetterCase;
@@ -36,7 +36,8 @@ final class ManagementCallParser {
      * @throws WampException if the caller may not manage the realm or the number of arguments is
      *     wrong
      */
-    static ManagementCall parse(ManagementOperation operation, Session caller, Payload payload) {
+    static ManagementCall parse(
+            ManagementOperation operation, Session caller, DecodedPayload payload) {
         List<Object> args = payload.args();
         boolean hasRealmArgument =
                 operation.scope() == Scope.REALM

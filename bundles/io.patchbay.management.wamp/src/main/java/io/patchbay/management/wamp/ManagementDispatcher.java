@@ -10,11 +10,10 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.log.SecurityEventLog;
-import io.patchbay.support.memory.MemoryAccount;
-import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.ValueLimits;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -44,11 +43,6 @@ final class ManagementDispatcher {
 
     /** The limits of every operation that sessions outside the master realm can call. */
     private static final ValueLimits ARGUMENTS = new ValueLimits(5_000, 256 * 1024, 32);
-
-    /**
-     * Smaller arguments are not refused, so that a realm without free memory remains manageable.
-     */
-    private static final int MAX_UNCHARGED_BYTES = 4096;
 
     private final LocalSessions sessions;
     private final ProcedureRegistry registry;
@@ -98,21 +92,28 @@ final class ManagementDispatcher {
         private final ManagementOperation operation;
         private final ManagementProcedure.Handler handler;
         private final Session caller;
-        private final MemoryAccount memory;
+
+        /** Holds the arguments, which asynchronous procedures keep even if the caller leaves. */
+        private final DecodeBudget budget;
+
         private final CompletableFuture<Payload> response = new CompletableFuture<>();
 
         Request(ManagementProcedure procedure, Session caller) {
             this.operation = procedure.operation();
             this.handler = procedure.handler();
             this.caller = caller;
-            this.memory =
-                    NodeMemory.SHARED.realm(caller.realm()).openUnsheddable("a management call");
+            long limit =
+                    allowsLargeArguments() ? DecodeBudget.DEFAULT_LIMIT_BYTES : MAX_DECODED_BYTES;
+            this.budget =
+                    NodeMemory.SHARED
+                            .realm(caller.realm())
+                            .openDecodeBudget("a management call", limit);
         }
 
         void start(Dict details, Payload payload) {
             try {
                 authorize();
-                long bytes = checkSize(payload) + DecodeBudget.sizeOf(details.asMap());
+                long bytes = checkSize(payload) + details.heapSize();
                 // Anonymous clients share one turn, because each of them has another authid.
                 String client =
                         ManagementCallParser.isAnonymous(caller) ? "" : caller.identity().authid();
@@ -173,26 +174,13 @@ final class ManagementDispatcher {
                             });
         }
 
-        /** Charges the decoded values, which wait in the queues of asynchronous procedures. */
-        private Payload decode(Payload payload) {
-            if (payload.format() == null) {
-                return payload; // charged with the invocation
-            }
-            long limit =
-                    allowsLargeArguments() ? DecodeBudget.DEFAULT_LIMIT_BYTES : MAX_DECODED_BYTES;
-            Payload decoded;
+        private DecodedPayload decode(Payload payload) {
             try {
-                decoded = payload.decoded(new DecodeBudget(limit, bytes -> true));
+                return payload.decode(budget);
             } catch (DecodeLimitException e) {
-                throw tooLarge("the decoded arguments", limit);
-            }
-            long bytes = decoded.heapSize();
-            if (bytes > MAX_UNCHARGED_BYTES && !memory.tryReserve(bytes, Use.TRAFFIC)) {
                 throw ManagementError.exception(
-                        WampError.UNAVAILABLE,
-                        "memory limit reached: the realm has no room for the decoded arguments");
+                        WampException.of(e).error(), String.valueOf(e.getMessage()));
             }
-            return decoded;
         }
 
         private void checkValues(ManagementCall call) {
@@ -214,7 +202,7 @@ final class ManagementDispatcher {
         private void reject(Throwable failure) {
             if (WampException.unwrap(failure) instanceof WampException e
                     && e.error().equals(WampError.NOT_AUTHORIZED)) {
-                String reason = String.valueOf(e.payload().args().getFirst());
+                String reason = e.text();
                 securityLog.denied(
                         caller, Action.CALL.permission(), Uri.of(operation.uri()), reason);
             } else {
@@ -224,7 +212,7 @@ final class ManagementDispatcher {
         }
 
         private void finish(@Nullable Payload result, @Nullable Throwable failure) {
-            memory.close();
+            budget.close();
             if (result != null) {
                 response.complete(result);
             } else {

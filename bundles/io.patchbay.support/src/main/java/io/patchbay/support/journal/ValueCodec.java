@@ -7,6 +7,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
@@ -53,8 +54,8 @@ public final class ValueCodec {
             sink.put(payload.bytes(), payload.offset(), payload.length());
         } else if (payload.count() > 0) {
             LengthPrefixed.writeString(sink, VALUES_FORMAT);
-            write(sink, payload.args());
-            write(sink, payload.kwargs());
+            write(sink, payload.values().args());
+            write(sink, payload.values().kwargs());
         }
     }
 
@@ -63,14 +64,15 @@ public final class ValueCodec {
      *
      * @param formats returns the format with a name, or throws if it is not installed
      */
-    public static Payload readPayload(ByteBuffer buffer, Function<String, Format> formats) {
+    public static Payload readPayload(
+            ByteBuffer buffer, Function<String, Format> formats, DecodeBudget budget) {
         int count = buffer.get();
         if (count == 0) {
             return Payload.EMPTY;
         }
         String name = LengthPrefixed.readString(buffer);
         if (name.equals(VALUES_FORMAT)) {
-            return Payload.of(readList(buffer), readMap(buffer));
+            return Payload.of(readList(buffer, budget), readMap(buffer, budget));
         }
         Format strict = formats.apply(name);
         // The record does not tell whether the payload was accepted only by the lenient variant.
@@ -91,8 +93,8 @@ public final class ValueCodec {
     }
 
     /** Reads what {@link #writeDict} has written. */
-    public static Dict readDict(ByteBuffer buffer) {
-        return readLength(buffer) == 0 ? Dict.EMPTY : Dict.of(readMap(buffer));
+    public static Dict readDict(ByteBuffer buffer, DecodeBudget budget) {
+        return readLength(buffer) == 0 ? Dict.EMPTY : Dict.of(readMap(buffer, budget));
     }
 
     /** Writes a value. Values of unsupported types are written as strings. */
@@ -135,31 +137,34 @@ public final class ValueCodec {
      *
      * @throws RuntimeException if the encoding is malformed
      */
-    public static @Nullable Object read(ByteBuffer buffer) {
-        return switch (buffer.get()) {
-            case NULL -> null;
-            case FALSE -> false;
-            case TRUE -> true;
-            case LONG -> buffer.getLong();
-            case DOUBLE -> buffer.getDouble();
-            case BIG_INTEGER -> new BigInteger(LengthPrefixed.readBytes(buffer));
-            case BIG_DECIMAL -> new BigDecimal(LengthPrefixed.readString(buffer));
-            case STRING -> LengthPrefixed.readString(buffer);
-            case BINARY -> LengthPrefixed.readBytes(buffer);
-            case LIST -> readItems(buffer);
-            case MAP -> readEntries(buffer);
-            default -> throw new IllegalArgumentException("unknown value tag");
-        };
+    private static @Nullable Object read(ByteBuffer buffer, DecodeBudget budget) {
+        Object value =
+                switch (buffer.get()) {
+                    case NULL -> null;
+                    case FALSE -> false;
+                    case TRUE -> true;
+                    case LONG -> buffer.getLong();
+                    case DOUBLE -> buffer.getDouble();
+                    case BIG_INTEGER -> new BigInteger(LengthPrefixed.readBytes(buffer));
+                    case BIG_DECIMAL -> new BigDecimal(LengthPrefixed.readString(buffer));
+                    case STRING -> LengthPrefixed.readString(buffer);
+                    case BINARY -> LengthPrefixed.readBytes(buffer);
+                    case LIST -> readItems(buffer, budget);
+                    case MAP -> readEntries(buffer, budget);
+                    default -> throw new IllegalArgumentException("unknown value tag");
+                };
+        budget.chargeValue(value);
+        return value;
     }
 
-    public static List<Object> readList(ByteBuffer buffer) {
+    private static List<Object> readList(ByteBuffer buffer, DecodeBudget budget) {
         expect(buffer, LIST);
-        return readItems(buffer);
+        return readItems(buffer, budget);
     }
 
-    public static Map<String, Object> readMap(ByteBuffer buffer) {
+    private static Map<String, Object> readMap(ByteBuffer buffer, DecodeBudget budget) {
         expect(buffer, MAP);
-        return readEntries(buffer);
+        return readEntries(buffer, budget);
     }
 
     private static void expect(ByteBuffer buffer, byte tag) {
@@ -169,21 +174,24 @@ public final class ValueCodec {
     }
 
     @SuppressWarnings("NullAway") // payloads may contain nulls
-    private static List<Object> readItems(ByteBuffer buffer) {
+    private static List<Object> readItems(ByteBuffer buffer, DecodeBudget budget) {
         int size = readLength(buffer);
         var list = new ArrayList<Object>(size);
         for (int i = 0; i < size; i++) {
-            list.add(read(buffer));
+            list.add(read(buffer, budget));
         }
         return list;
     }
 
     @SuppressWarnings("NullAway") // payloads may contain nulls
-    private static Map<String, Object> readEntries(ByteBuffer buffer) {
+    private static Map<String, Object> readEntries(ByteBuffer buffer, DecodeBudget budget) {
         int size = readLength(buffer);
         var map = LinkedHashMap.<String, Object>newLinkedHashMap(size);
         for (int i = 0; i < size; i++) {
-            map.put((String) read(buffer), read(buffer));
+            expect(buffer, STRING);
+            String key = LengthPrefixed.readString(buffer);
+            budget.chargeEntry(key);
+            map.put(key, read(buffer, budget));
         }
         return map;
     }

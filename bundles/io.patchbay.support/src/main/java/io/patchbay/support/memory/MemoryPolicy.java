@@ -99,6 +99,9 @@ public enum MemoryPolicy {
     /** The tasks that paused senders have queued. Large compressed messages wait above this. */
     LOOP_QUEUES_EXCESS(Kind.CHARGED, 1, 8),
 
+    /** The same tasks. Further messages are refused before they reach this. */
+    LOOP_QUEUES_LIMIT(Kind.CHARGED, 1, 2),
+
     /** The buffers of all bridge mappings and their broker clients. */
     BRIDGES(Kind.CHARGED, 1, 2),
 

@@ -36,7 +36,11 @@ public final class NodeMemory {
     private final MemoryBudget internal =
             new MemoryBudget("cluster links and hand-offs", root, this::limit, RESERVE_WEIGHT);
     private final MemoryBudget handOffs =
-            new MemoryBudget("the event loops' queues", internal, this::limit, RESERVE_WEIGHT);
+            new MemoryBudget(
+                    "the event loops' queues",
+                    internal,
+                    () -> MemoryPolicy.LOOP_QUEUES_LIMIT.of(limit()),
+                    RESERVE_WEIGHT);
     private final MemoryBudget bridges =
             new MemoryBudget(
                     "the bridges", root, () -> MemoryPolicy.BRIDGES.of(limit()), RESERVE_WEIGHT);

@@ -37,6 +37,11 @@ public final class RealmMemory extends MemoryBudget {
         return input;
     }
 
+    /** Returns {@link NodeMemory#handOffs}, which is not part of this budget. */
+    public MemoryBudget handOffs() {
+        return node.handOffs();
+    }
+
     /** Returns {@link NodeMemory#remoteRoutes}, which is not part of this budget. */
     public MemoryBudget remoteRoutes() {
         return node.remoteRoutes();

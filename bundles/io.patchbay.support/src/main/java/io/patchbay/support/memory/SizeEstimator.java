@@ -21,7 +21,7 @@ public final class SizeEstimator {
     /** Returns the encoded length of a payload, or an estimate if it is decoded. */
     public static long encodedSize(Payload payload) {
         return payload.format() == null
-                ? encodedSizeOf(payload.args()) + encodedSizeOf(payload.kwargs())
+                ? encodedSizeOf(payload.values().args()) + encodedSizeOf(payload.values().kwargs())
                 : payload.length();
     }
 

@@ -7,6 +7,8 @@ import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.OpaquePayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.InternTable;
@@ -18,7 +20,6 @@ import io.patchbay.wamp.format.ValueWriter;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,12 @@ public final class MessageCodec {
     /** The maximum encoded size of the options or details in a client message. */
     public static final int MAX_DICT_BYTES = 64 << 10;
 
+    /**
+     * The maximum heap size of the options or details in a client message. Unlike the payload they
+     * are decoded, which can multiply their size by a hundred.
+     */
+    public static final int MAX_DECODED_DICT_BYTES = 256 << 10;
+
     private static final int URI_SLOTS = 2048;
     private static final int STRING_SLOTS = 256;
     private static final byte[] EMPTY = new byte[0];
@@ -49,13 +56,21 @@ public final class MessageCodec {
             new InternTable<>(STRING_SLOTS, Function.identity());
     private final Function<Format, ValueReader> payloadReaders;
     private byte[] data = EMPTY;
-    private int maxDictBytes = MAX_DICT_BYTES;
+    private AttributeMode attributeMode = AttributeMode.LIMITED;
     private Payload tail = Payload.EMPTY;
 
     /** The options or details of the message being decoded. */
     private Dict attributes = Dict.EMPTY;
 
     private @Nullable MessageCodec lenientCodec;
+
+    /** How the options or details of a message are read. */
+    private enum AttributeMode {
+        LIMITED,
+        TRUSTED,
+        /** They have exceeded a limit, and the message is read again for its IDs. */
+        SKIPPED
+    }
 
     /**
      * @param payloadReaders supplies this thread's reader for payloads in another format
@@ -78,14 +93,22 @@ public final class MessageCodec {
      * Decodes one message. Its payload borrows {@code bytes}.
      *
      * @throws ProtocolViolationException if the input is not exactly one well-formed WAMP message
+     * @throws AttributeLimitException if its options or details are too large
      */
     public Message decode(byte[] bytes, int offset, int length) {
+        return decode(bytes, offset, length, AttributeMode.LIMITED);
+    }
+
+    private Message decode(byte[] bytes, int offset, int length, AttributeMode mode) {
+        attributeMode = mode;
         data = bytes;
         reader.reset(bytes, offset, length);
         try {
             expect(ValueKind.LIST, "a message");
             reader.beginList();
             return message(integer("the message type"));
+        } catch (DecodeLimitException e) {
+            throw new AttributeLimitException(decode(bytes, offset, length, AttributeMode.SKIPPED));
         } catch (MalformedDocumentException e) {
             return decodeLeniently(bytes, offset, length, e);
         } finally {
@@ -105,21 +128,15 @@ public final class MessageCodec {
         if (lenientCodec == null) {
             lenientCodec = new MessageCodec(variant, payloadReaders);
         }
-        lenientCodec.maxDictBytes = maxDictBytes;
-        return lenientCodec.decode(bytes, offset, length);
+        return lenientCodec.decode(bytes, offset, length, attributeMode);
     }
 
     /**
-     * Decodes a message written by a router, without the {@link #MAX_DICT_BYTES} limit. Options
+     * Decodes a message written by a router, without the limits on options and details. Options
      * that were within the limit in the client's format can exceed it after transcoding.
      */
     public Message decodeTrusted(byte[] bytes, int offset, int length) {
-        maxDictBytes = length;
-        try {
-            return decode(bytes, offset, length);
-        } finally {
-            maxDictBytes = MAX_DICT_BYTES;
-        }
+        return decode(bytes, offset, length, AttributeMode.TRUSTED);
     }
 
     private Message message(long type) {
@@ -285,56 +302,44 @@ public final class MessageCodec {
         if (!reader.hasNext()) {
             return Dict.EMPTY;
         }
-        int end = reader.position() + maxDictBytes;
+        if (attributeMode == AttributeMode.SKIPPED) {
+            return skipEntries();
+        }
+        boolean isLimited = attributeMode == AttributeMode.LIMITED;
+        var budget = new DecodeBudget(isLimited ? MAX_DECODED_DICT_BYTES : Long.MAX_VALUE);
+        int start = reader.position();
         var entries = new LinkedHashMap<String, Object>();
+        budget.chargeValue(entries);
         do {
             String key = reader.readKey(strings);
-            entries.put(key, value(end));
+            budget.chargeEntry(key);
+            entries.put(key, reader.read(budget));
+            if (isLimited && reader.position() - start > MAX_DICT_BYTES) {
+                throw DecodeLimitException.tooLarge(MAX_DICT_BYTES);
+            }
         } while (reader.hasNext());
         return Dict.of(entries);
     }
 
-    /**
-     * Reads a value in options or details. Their size is limited because, unlike the payload, they
-     * are decoded, which multiplies their memory use.
-     *
-     * @param end the position that the options or details must not extend beyond
-     */
-    private @Nullable Object value(int end) {
-        Object value =
-                switch (reader.peek()) {
-                    case LIST -> list(end);
-                    case MAP -> map(end);
-                    default -> reader.read();
-                };
-        if (reader.position() > end) {
-            throw new ProtocolViolationException(
-                    "options or details are larger than " + maxDictBytes + " bytes");
-        }
-        return value;
-    }
-
-    @SuppressWarnings("NullAway") // Decoded lists may contain null.
-    private List<Object> list(int end) {
-        var list = new ArrayList<Object>();
-        reader.beginList();
-        while (reader.hasNext()) {
-            list.add(value(end));
-        }
-        return list;
-    }
-
-    @SuppressWarnings("NullAway") // Decoded maps may contain null values.
-    private Map<String, Object> map(int end) {
-        var map = new LinkedHashMap<String, Object>();
-        reader.beginMap();
-        while (reader.hasNext()) {
-            map.put(reader.readKey(), value(end));
-        }
-        return map;
+    /** Keeps only the attributes of {@link AttributeLimitException#refused}. */
+    private Dict skipEntries() {
+        Dict kept = Dict.EMPTY;
+        do {
+            String key = reader.readKey(strings);
+            if ((key.equals("acknowledge") || key.equals("progress"))
+                    && reader.peek() == ValueKind.BOOLEAN) {
+                kept = kept.with(key, reader.readBoolean());
+            } else {
+                reader.skip();
+            }
+        } while (reader.hasNext());
+        return kept;
     }
 
     private Payload payload() {
+        if (attributeMode == AttributeMode.SKIPPED) {
+            return Payload.EMPTY;
+        }
         if (!reader.hasNext()) {
             reader.end();
             return Payload.EMPTY;
@@ -437,7 +442,7 @@ public final class MessageCodec {
         writer.writeLong(message.type());
         writeHead(message);
         byte[] opaque =
-                payload.count() == 1 && OpaquePayload.isAnnounced(attributesOf(message))
+                payload.count() == 1 && OpaquePayload.isAnnounced(message.attributes())
                         ? OpaquePayload.content(payload)
                         : null;
         if (opaque != null) {
@@ -452,19 +457,6 @@ public final class MessageCodec {
             writer.endList();
             tail = Payload.EMPTY;
         }
-    }
-
-    private static Dict attributesOf(Message message) {
-        return switch (message) {
-            case Message.Result m -> m.details();
-            case Message.Invocation m -> m.details();
-            case Message.Event m -> m.details();
-            case Message.Error m -> m.details();
-            case Message.Call m -> m.options();
-            case Message.Publish m -> m.options();
-            case Message.Yield m -> m.options();
-            default -> Dict.EMPTY;
-        };
     }
 
     private @Nullable ValueReader payloadReader(Payload payload) {

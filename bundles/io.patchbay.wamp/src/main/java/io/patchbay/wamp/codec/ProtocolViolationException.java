@@ -1,7 +1,8 @@
 package io.patchbay.wamp.codec;
 
 /** Thrown when a peer violates the WAMP protocol, which aborts its session. Has no stack trace. */
-public final class ProtocolViolationException extends RuntimeException {
+public sealed class ProtocolViolationException extends RuntimeException
+        permits AttributeLimitException {
     private static final long serialVersionUID = 1;
 
     public ProtocolViolationException(String message) {

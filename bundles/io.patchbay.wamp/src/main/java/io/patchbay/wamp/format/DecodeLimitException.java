@@ -11,7 +11,8 @@ public final class DecodeLimitException extends MalformedDocumentException {
         this.isTemporary = isTemporary;
     }
 
-    static DecodeLimitException tooLarge(long limit) {
+    /** Creates the exception for a document that exceeds a fixed limit in bytes. */
+    public static DecodeLimitException tooLarge(long limit) {
         return new DecodeLimitException(
                 "the decoded values need too much memory: the limit is " + limit + " bytes", false);
     }
