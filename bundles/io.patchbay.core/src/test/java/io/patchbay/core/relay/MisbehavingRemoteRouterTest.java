@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -71,6 +72,27 @@ class MisbehavingRemoteRouterTest {
                                 assertThat(((Message.Error) response).error())
                                         .isEqualTo(WampError.NO_SUCH_PROCEDURE));
         assertThat(client.received()).isEmpty();
+    }
+
+    @Test
+    void refusesOversizedDetailsAndKeepsTheLink() {
+        RealmLink link = relay();
+        TestClient client = routers.client(0);
+        client.subscribe("com.example");
+        Dict details = Dict.of("topic", "com.example");
+        Dict oversized = details.with("_x", Collections.nCopies(10_000, List.of()));
+
+        fakeRouter.inject(
+                new Message.Invocation(1, fakeRouter.registration(), oversized, Payload.EMPTY));
+        assertThat(((Message.Error) received.getLast()).error())
+                .isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
+        fakeRouter.inject(
+                new Message.Event(fakeRouter.subscription("com."), 1, oversized, Payload.of(1L)));
+        fakeRouter.inject(
+                new Message.Event(fakeRouter.subscription("com."), 2, details, Payload.of(2L)));
+
+        assertThat(client.next(Message.Event.class).payload().args()).containsExactly(2L);
+        assertThat(link.counters().dropped.sum()).isEqualTo(2);
     }
 
     @Test

@@ -118,7 +118,8 @@ final class MessageForwarder {
         } else {
             Payload detached = event.payload().detach();
             if (!offlineBuffer.offer(
-                    detached.length(), () -> publish(forwarded, topic, detached))) {
+                    new Message.Publish(0, forwarded, topic, detached),
+                    () -> publish(forwarded, topic, detached))) {
                 shared.counters.dropped.increment();
             }
         }
@@ -209,7 +210,8 @@ final class MessageForwarder {
         } else {
             Payload detached = invocation.payload().detach();
             if (!offlineBuffer.offer(
-                    detached.length(), () -> sendCall(call, options, procedure, detached))) {
+                    new Message.Call(0, options, procedure, detached),
+                    () -> sendCall(call, options, procedure, detached))) {
                 call.reject(
                         WampError.UNAVAILABLE,
                         "the remote router is not connected and the relay buffer is full");

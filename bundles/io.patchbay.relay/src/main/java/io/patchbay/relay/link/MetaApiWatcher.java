@@ -6,6 +6,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -111,9 +112,11 @@ final class MetaApiWatcher {
                 new RelayClient.EntryHandler() {
                     @Override
                     public void onEvent(Message.Event event) {
-                        List<Object> args = event.payload().args();
-                        if (args.size() > 1) {
-                            handler.accept(args);
+                        try (DecodeBudget budget = client.openDecodeBudget()) {
+                            List<Object> args = event.payload().decode(budget).args();
+                            if (args.size() > 1) {
+                                handler.accept(args);
+                            }
                         }
                     }
                 };
@@ -232,9 +235,24 @@ final class MetaApiWatcher {
         }
     }
 
+    /** Passes a response to its handler, during which the values of a result are charged. */
+    private void handleDecoded(Message response, Consumer<Message> handler) {
+        try (DecodeBudget budget = client.openDecodeBudget()) {
+            handler.accept(
+                    response instanceof Message.Result result
+                            ? new Message.Result(
+                                    result.request(),
+                                    result.details(),
+                                    result.payload().decode(budget).toPayload())
+                            : response);
+        }
+    }
+
     private static @Nullable Object firstResult(Message response) {
         List<Object> args =
-                response instanceof Message.Result result ? result.payload().args() : List.of();
+                response instanceof Message.Result result
+                        ? result.payload().values().args()
+                        : List.of();
         return args.isEmpty() ? null : args.getFirst();
     }
 
@@ -252,7 +270,7 @@ final class MetaApiWatcher {
                         isStale = true;
                         unconfirmedIds.clear();
                     }
-                    handler.accept(response);
+                    handleDecoded(response, handler);
                     pendingQueries--;
                     if (pendingQueries == 0) {
                         List.copyOf(unconfirmedIds).forEach(this::remove);

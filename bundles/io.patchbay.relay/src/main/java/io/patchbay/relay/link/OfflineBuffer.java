@@ -1,5 +1,10 @@
 package io.patchbay.relay.link;
 
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.wamp.Message;
+
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -8,15 +13,16 @@ import java.util.Queue;
  * link's event loop.
  */
 final class OfflineBuffer {
-    /** The approximate memory used by a buffered message in addition to its payload. */
+    /** The approximate memory used by a buffered message in addition to its fields. */
     private static final int MESSAGE_OVERHEAD_BYTES = 200;
 
     private final int limitBytes;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private long bytes;
+    private final MemoryAccount memory;
     private boolean isBuffering;
 
-    OfflineBuffer(int limitBytes) {
+    OfflineBuffer(int limitBytes, MemoryBudget realm) {
+        this.memory = realm.openUnsheddable("the buffer of a relay");
         this.limitBytes = limitBytes;
     }
 
@@ -29,13 +35,14 @@ final class OfflineBuffer {
         return isBuffering;
     }
 
-    /** Buffers a send task, or returns {@code false} if that would exceed the limit. */
-    boolean offer(int payloadBytes, Runnable task) {
-        long size = (long) payloadBytes + MESSAGE_OVERHEAD_BYTES;
-        if (bytes + size > limitBytes) {
+    /**
+     * Buffers the task that sends a message, unless that exceeds the limit or the memory budget.
+     */
+    boolean offer(Message message, Runnable task) {
+        long size = message.heapSize() + MESSAGE_OVERHEAD_BYTES;
+        if (memory.bytes() + size > limitBytes || !memory.tryReserve(size, Use.TRAFFIC)) {
             return false;
         }
-        bytes += size;
         tasks.add(task);
         return true;
     }
@@ -52,7 +59,7 @@ final class OfflineBuffer {
     int clear() {
         int count = tasks.size();
         tasks.clear();
-        bytes = 0;
+        memory.shrinkTo(0);
         isBuffering = false;
         return count;
     }

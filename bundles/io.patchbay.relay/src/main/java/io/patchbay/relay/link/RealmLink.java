@@ -16,6 +16,8 @@ import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -108,9 +110,10 @@ public final class RealmLink {
         this.loop = context.transport().loop();
         this.name = relay.name() + " (" + realm.uri() + ")";
         this.rejectionLog = new RejectionLog(name);
-        this.offlineBuffer = new OfflineBuffer(relay.outage().bytesMax());
-        this.localClient = new RelayClient(loop);
-        this.remoteClient = new RelayClient(loop);
+        MemoryBudget memory = NodeMemory.SHARED.realm(realm.uri());
+        this.offlineBuffer = new OfflineBuffer(relay.outage().bytesMax(), memory);
+        this.localClient = new RelayClient(loop, memory);
+        this.remoteClient = new RelayClient(loop, memory);
         long id = Ids.random();
         this.election =
                 new RelayElection(
@@ -128,7 +131,11 @@ public final class RealmLink {
                         localClient, remoteClient, offlineBuffer, counters.out, shared);
         var in =
                 new MessageForwarder(
-                        remoteClient, localClient, new OfflineBuffer(0), counters.in, shared);
+                        remoteClient,
+                        localClient,
+                        new OfflineBuffer(0, memory),
+                        counters.in,
+                        shared);
         this.mirrors = new RouteMirrors(realm, out, in);
     }
 

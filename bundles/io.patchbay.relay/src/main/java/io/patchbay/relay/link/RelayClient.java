@@ -1,10 +1,12 @@
 package io.patchbay.relay.link;
 
 import io.patchbay.support.client.WampClient;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,12 +24,19 @@ final class RelayClient extends WampClient {
     /** The progressive invocations that ended before their last chunk, oldest first. */
     private final SequencedSet<Long> endedInvocations = new LinkedHashSet<>();
 
+    private final MemoryBudget memory;
     private RouterFeatures features = RouterFeatures.ALL;
     private long generation;
     private boolean isPublishAckPending;
 
-    RelayClient(Executor loop) {
+    RelayClient(Executor loop, MemoryBudget memory) {
         super(loop);
+        this.memory = memory;
+    }
+
+    /** Opens a budget for a payload that the relay reads itself. It must be closed. */
+    DecodeBudget openDecodeBudget() {
+        return memory.openDecodeBudget("a relay", DecodeBudget.DEFAULT_LIMIT_BYTES);
     }
 
     @Override

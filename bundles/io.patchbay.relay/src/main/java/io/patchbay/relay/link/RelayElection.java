@@ -6,6 +6,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ import java.util.function.Consumer;
  * link's event loop.
  */
 final class RelayElection {
+    private static final int MAX_HEARTBEAT_BYTES = 1024;
+
     /** The heartbeat topic, which is never forwarded. */
     static final Uri TOPIC = Uri.of("patchbay.relay.hello");
 
@@ -184,7 +187,10 @@ final class RelayElection {
 
         @Override
         public void onEvent(Message.Event event) {
-            List<Object> args = event.payload().args();
+            if (event.payload().heapSize() > MAX_HEARTBEAT_BYTES) {
+                return; // any client may publish to the topic
+            }
+            List<Object> args = event.payload().decode(new DecodeBudget()).args();
             if (args.size() == 2 && args.get(0) instanceof Long relayId) {
                 onHeartbeat(client, relayId, String.valueOf(args.get(1)));
             }

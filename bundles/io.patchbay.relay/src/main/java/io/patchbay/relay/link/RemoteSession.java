@@ -12,6 +12,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.AttributeLimitException;
 import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
@@ -133,11 +134,55 @@ final class RemoteSession implements ConnectionHandler, WampClient.SessionHandle
     public void receive(byte[] data, int offset, int length) {
         try {
             if (isAttached) {
-                client.receive(codec.decode(data, offset, length));
+                decodeAndDispatch(data, offset, length);
             }
         } catch (RuntimeException e) {
             LOG.debug("Failed to process a message from the remote router", e);
             abort("failed to process a message from the remote router: " + e.getMessage());
+        }
+    }
+
+    private void decodeAndDispatch(byte[] data, int offset, int length) {
+        try {
+            client.receive(codec.decode(data, offset, length));
+        } catch (AttributeLimitException e) {
+            refuse(e);
+        }
+    }
+
+    /** Keeps the link, because any client of the remote router can cause oversized details. */
+    private void refuse(AttributeLimitException cause) {
+        link.counters().dropped.increment();
+        switch (cause.refused()) {
+            case Message.Event m -> {}
+            case Message.Invocation m -> refuseInvocation(m);
+            case Message.Result m -> abortCall(m.request(), cause);
+            case Message.Error m -> abortCall(m.request(), cause);
+            default -> throw cause;
+        }
+    }
+
+    private void refuseInvocation(Message.Invocation invocation) {
+        long id = invocation.request();
+        if (client.findInvocation(id) instanceof ForwardedCall call) {
+            call.abort(WampError.PAYLOAD_SIZE_EXCEEDED, AttributeLimitException.TEXT);
+        } else if (!client.ignoresChunksOf(id)) {
+            client.ignoreChunksOf(id);
+            client.send(
+                    Message.Error.of(
+                            Message.INVOCATION,
+                            id,
+                            WampError.PAYLOAD_SIZE_EXCEEDED,
+                            AttributeLimitException.TEXT));
+        }
+    }
+
+    private void abortCall(long request, AttributeLimitException cause) {
+        switch (client.findRequest(request)) {
+            case ForwardedCall call ->
+                    call.abort(WampError.PAYLOAD_SIZE_EXCEEDED, AttributeLimitException.TEXT);
+            case null -> {}
+            default -> throw cause;
         }
     }
 

@@ -2,6 +2,8 @@ package io.patchbay.relay.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
@@ -24,10 +26,11 @@ class MessageForwarderTest {
 
     private final List<Message> toSource = new ArrayList<>();
     private final List<Message> toTarget = new ArrayList<>();
-    private final RelayClient source = new RelayClient(Runnable::run);
-    private final RelayClient target = new RelayClient(Runnable::run);
+    private final MemoryBudget memory = new NodeMemory(1 << 20).root();
+    private final RelayClient source = new RelayClient(Runnable::run, memory);
+    private final RelayClient target = new RelayClient(Runnable::run, memory);
     private final RelayCounters counters = new RelayCounters();
-    private final OfflineBuffer buffer = new OfflineBuffer(500); // has room for two messages
+    private final OfflineBuffer buffer = new OfflineBuffer(2200, memory); // for two messages
     private final MessageForwarder forwarder =
             new MessageForwarder(
                     source,
