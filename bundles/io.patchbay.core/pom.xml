@@ -13,6 +13,11 @@
   <name>Patchbay :: Core</name>
   <description>Realms, sessions, broker and dealer</description>
 
+  <properties>
+    <!-- HeapAccountingIT needs a full collection to leave no dead objects behind. -->
+    <test.jvm.options>-Xmx768m -XX:MarkSweepDeadRatio=0</test.jvm.options>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId></dependency>
