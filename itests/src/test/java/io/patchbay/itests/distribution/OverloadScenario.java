@@ -240,20 +240,19 @@ enum OverloadScenario {
     }
 
     /** Returns the path of a new HTTP transport, relative to {@code /wamp/}. */
-    private static String openTransport(Peer peer, String type, String protocol)
-            throws IOException {
+    static String openTransport(Peer peer, String type, String protocol) throws IOException {
         post(peer, type + "/open", "{\"protocols\":[\"" + protocol + "\"]}");
         return type
                 + "/"
                 + peer.readUntil("}").replaceAll("(?s).*\"transport(?:_id)?\":\"([^\"]*).*", "$1");
     }
 
-    private static void post(Peer peer, String operation, String body) throws IOException {
+    static void post(Peer peer, String operation, String body) throws IOException {
         peer.write(request("POST /wamp/" + operation, body.length()) + body);
         peer.readUntil("\r\n\r\n");
     }
 
-    private static String request(String methodAndPath, int length) {
+    static String request(String methodAndPath, int length) {
         byte[] credentials = (USER + ":" + PASSWORD).getBytes(StandardCharsets.UTF_8);
         return """
                %s HTTP/1.1\r

@@ -1,6 +1,5 @@
 package io.patchbay.core.meta;
 
-
 /** A procedure implemented by the router. */
 interface MetaProcedure {
     /**

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.core.RouterKit;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RealmLink.State;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.ExpensiveValue;
+import io.patchbay.testsupport.LiveHeap;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -386,6 +389,26 @@ class RelayTest {
         assertThat(remote.next(Message.Event.class).payload().args()).containsExactly(2L);
         remote.yield(remote.next(Message.Invocation.class).request(), "at last");
         local.next(Message.Result.class);
+    }
+
+    @Test
+    void chargesWhatTheBufferRetainsDuringAnOutage() {
+        RealmLink link = relay();
+        routers.client(1).subscribe(TOPIC);
+        TestClient local = routers.client(0);
+        routers.transport(link).cut();
+        routers.settle();
+        long before = LiveHeap.bytes();
+
+        for (int i = 0; i < 200; i++) {
+            local.publish(
+                    TOPIC, Dict.of("_x", ExpensiveValue.NESTED_LISTS.create()), Payload.EMPTY);
+            routers.settle();
+        }
+
+        long charged = NodeMemory.SHARED.realm(Uri.of(RouterKit.REALM)).used();
+        assertThat(LiveHeap.bytes() - before).isLessThan(2 * charged);
+        assertThat(link.counters().dropped.sum()).isPositive();
     }
 
     @Test
