@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Caller;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,7 +111,6 @@ class BridgeClusterIT {
     }
 
     @Test
-    @Tag("extended")
     void failsOverQueueOfCrashedNode() throws Exception {
         try (var server = new WebhookServer();
                 RouterProcess n1 = replicatingNode("n1", "", server).start();

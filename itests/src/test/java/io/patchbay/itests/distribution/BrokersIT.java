@@ -241,7 +241,6 @@ class BrokersIT {
 
     /** See {@code bench/README.md} for how to set the duration and rate. */
     @Test
-    @Tag("extended")
     void losesNothingWhenBrokerRouterAndCalleeCrash() throws Exception {
         int rate = Integer.getInteger("outage.rate", 200);
         int seconds = Integer.getInteger("outage.seconds", 4);

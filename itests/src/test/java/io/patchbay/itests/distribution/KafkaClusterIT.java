@@ -10,7 +10,6 @@ import io.patchbay.testsupport.TestCertificate;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 
 /** Tests what happens to the consumer groups of mappings whose shards run on two nodes. */
-@Tag("extended")
 class KafkaClusterIT {
     private static final String TOPIC = "orders";
     private static final int SHARDS = 4;

@@ -108,7 +108,6 @@ class LifecycleIT {
     }
 
     @Test
-    @Tag("extended")
     void shutsDownGracefullyWhilePeerIsFrozen() throws Exception {
         try (var frozen = node("n1", "").start();
                 var router = node("n2", "127.0.0.1:" + frozen.port("cluster")).start();
@@ -140,7 +139,6 @@ class LifecycleIT {
     }
 
     @Test
-    @Tag("extended")
     void restartsAfterKill() throws Exception {
         Client.overRawSocket(shared.port("rawsocket-default"), Format.JSON).close();
         shared.kill();

@@ -9,7 +9,6 @@ import io.patchbay.itests.client.ClientConnection;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +30,6 @@ import java.util.stream.IntStream;
  * Calls every management procedure that a router with a small heap reports, with huge, deep, wide
  * and pipelined arguments.
  */
-@Tag("extended")
 class ManagementFloodIT {
     private static final String OTHER_REALM = "com.other";
 

@@ -11,7 +11,6 @@ import io.patchbay.itests.client.Wamp;
 import io.patchbay.spi.cluster.ProtocolVersions;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +24,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Upgrades a cluster under load to a build that has more messages and record fields. */
-@Tag("extended")
 class RollingUpgradeIT {
     private static final int VERSION = ProtocolVersions.SUPPORTED.newest();
     private static final String SKIPPED = "patchbay_cluster_unknown_skipped_total";

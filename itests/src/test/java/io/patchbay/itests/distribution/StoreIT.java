@@ -11,7 +11,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +43,6 @@ class StoreIT {
     /** Runs first, because the other test changes the directory for the next start. */
     @Test
     @Order(1)
-    @Tag("extended")
     void reportsCorruptStoreAndStaysUnreadyUntilSalvaged() throws Exception {
         router.terminate();
         assertThat(router.exitCode()).isZero();

@@ -11,7 +11,6 @@ import io.patchbay.json.Json;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +34,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Clients without credentials cannot exhaust a small heap with default settings. */
-@Tag("extended")
 class UnauthenticatedMemoryIT {
     private static final String RAW = "rawsocket-default";
     private static final String HTTP = "http-public";
@@ -102,7 +100,7 @@ class UnauthenticatedMemoryIT {
         return Stream.of(
                 Arguments.of("partial frames", RAW, 300, RAW_HANDSHAKE + partialFrame),
                 Arguments.of("after GOODBYE", RAW, 300, RAW_HANDSHAKE + session + partialFrame),
-                Arguments.of("decoded HELLO", RAW, 100, RAW_HANDSHAKE + frame(largeHello())),
+                Arguments.of("decoded HELLO", RAW, 150, RAW_HANDSHAKE + frame(largeHello())),
                 Arguments.of("fragments", HTTP, 300, upgrade + "\1" + fragment + "\0" + fragment),
                 Arguments.of("decoded query", HTTP, 200, "POST /none/x?" + form(1500) + post),
                 Arguments.of(
@@ -140,7 +138,7 @@ class UnauthenticatedMemoryIT {
     void shedsLongPollHandshakes() throws Exception {
         double before = router.metric(SHED);
         var paths = new ArrayList<String>();
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 100; i++) {
             paths.add(openLongPoll());
             post(paths.getLast() + "/send", "", JSON, largeHello());
         }
@@ -183,10 +181,11 @@ class UnauthenticatedMemoryIT {
                 .isIn(413, 503);
     }
 
+    /** With its copy and the room to decode it, the body exceeds the unauthenticated budget. */
     @Test
     void doesNotChargeAuthenticatedBodies() throws Exception {
-        assertThat(post("/basic/x", AdminClient.ADMIN, JSON, " ".repeat(9_000_000) + "0").body())
-                .isEqualTo("9000001");
+        assertThat(post("/basic/x", AdminClient.ADMIN, JSON, " ".repeat(6_000_000) + "0").body())
+                .isEqualTo("6000001");
     }
 
     @Test
@@ -239,7 +238,7 @@ class UnauthenticatedMemoryIT {
 
     private static String largeHello() {
         return "[1,\"com.leapsight.bondy\",{\"roles\":{\"caller\":{}},\"authid\":\"admin\",\"authmethods\":[\"password\"],\"x\":["
-                + "{\"\":0},".repeat(9000)
+                + "{\"\":0},".repeat(850)
                 + "0]}]";
     }
 

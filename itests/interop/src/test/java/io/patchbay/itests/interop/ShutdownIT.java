@@ -2,7 +2,6 @@ package io.patchbay.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -11,7 +10,6 @@ import java.io.BufferedReader;
 import java.util.List;
 
 @ExtendWith(InteropFixture.Extension.class)
-@Tag("extended")
 class ShutdownIT {
     private static final int CLIENTS = 4;
 
