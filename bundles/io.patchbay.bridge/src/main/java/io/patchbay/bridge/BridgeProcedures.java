@@ -21,6 +21,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
+import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.inbound.InboundMapping;
@@ -29,6 +30,7 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.bridge.support.ReplayRejectedException;
@@ -37,6 +39,8 @@ import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +56,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
  * The {@code bondy.bridge.*} management procedures. Queue operations apply to the local node only.
@@ -463,17 +466,31 @@ final class BridgeProcedures {
         RunningMapping mapping = runningMapping(call);
         int limit = (int) call.longKwarg("limit", MAX_PAGE_SIZE, 100);
         long after = call.longKwarg("after", Long.MAX_VALUE, 0) - 1;
-        Function<DeadLetter, Object> describe = deadLetter -> describe(mapping, deadLetter);
-        return runAsync(
-                () -> mapping.deadLetters.list(after, limit).stream().map(describe).toList());
+        return runAsync(() -> describe(mapping, mapping.deadLetters.list(after, limit)));
     }
 
-    private static Map<String, Object> describe(RunningMapping mapping, DeadLetter deadLetter) {
+    private static List<Map<String, Object>> describe(
+            RunningMapping mapping, List<DeadLetter> page) {
+        try (var memory = ConversionMemory.outbound()) {
+            DecodeBudget budget = memory.newBudget();
+            return page.stream().map(deadLetter -> describe(mapping, deadLetter, budget)).toList();
+        }
+    }
+
+    private static Map<String, Object> describe(
+            RunningMapping mapping, DeadLetter deadLetter, DecodeBudget budget) {
         var entry = new LinkedHashMap<String, Object>();
         entry.put("id", deadLetter.id() + 1);
         entry.put("time", deadLetter.time());
         entry.put("cause", deadLetter.cause());
-        entry.put("content", mapping.describe(deadLetter));
+        try {
+            entry.put("content", mapping.describe(deadLetter, budget));
+        } catch (DecodeLimitException e) {
+            if (e.isTemporary()) {
+                throw WampException.of(e);
+            }
+            entry.put("content", Map.of("unreadable", String.valueOf(e.getMessage())));
+        }
         return entry;
     }
 

@@ -16,11 +16,13 @@ import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,8 +103,9 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
         }
 
         @Override
-        public @Nullable Object read(String topic, byte[] ignored) throws ConversionException {
-            return sample instanceof byte[] data ? converter.read(topic, data) : sample;
+        public @Nullable Object read(String topic, byte[] ignored, DecodeBudget budget)
+                throws ConversionException {
+            return sample instanceof byte[] data ? converter.read(topic, data, budget) : sample;
         }
     }
 
@@ -165,15 +168,18 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
                         null,
                         System.currentTimeMillis(),
                         Dict.of(JsonValues.toMap(sample.get("details"))));
-        InboundConverter.Request request = converter.convert(record);
+        InboundConverter.Request request;
+        try (var memory = ConversionMemory.inbound()) {
+            request = converter.convert(record, memory);
+        }
         if (request == null) {
             return Map.of("would_send", false);
         }
         return Map.ofEntries(
                 Map.entry("would_send", true),
                 Map.entry(request.isCall() ? "procedure" : "topic", request.target().toString()),
-                Map.entry("args", request.payload().args()),
-                Map.entry("kwargs", request.payload().kwargs()),
+                Map.entry("args", request.payload().values().args()),
+                Map.entry("kwargs", request.payload().values().kwargs()),
                 Map.entry("options", request.options().asMap()));
     }
 

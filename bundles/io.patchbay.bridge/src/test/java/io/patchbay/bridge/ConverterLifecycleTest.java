@@ -26,6 +26,7 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,7 +174,8 @@ class ConverterLifecycleTest {
         }
 
         @Override
-        public Object decode(String topic, byte[] data) throws InvalidDataException, IOException {
+        public Object decode(String topic, byte[] data, DecodeBudget budget)
+                throws InvalidDataException, IOException {
             return behavior.apply(new String(data, UTF_8));
         }
 

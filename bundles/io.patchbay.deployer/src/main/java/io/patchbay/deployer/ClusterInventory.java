@@ -108,7 +108,7 @@ final class ClusterInventory implements ClusterProtocol {
         public void receive(byte[] data, int offset, int length) {
             try {
                 byte[] message = Arrays.copyOfRange(data, offset, offset + length);
-                if (Json.readUntrusted(message) instanceof Map<?, ?> bundles) {
+                if (Json.readSmall(message) instanceof Map<?, ?> bundles) {
                     inventory = withoutUnknownFields(bundles);
                 } else {
                     connection.onSkipped(UnknownData.MESSAGE);

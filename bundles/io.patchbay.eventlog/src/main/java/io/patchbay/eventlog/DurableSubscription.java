@@ -29,7 +29,7 @@ record DurableSubscription(
     /** Decodes a record, or returns empty if it is malformed. */
     static Optional<DurableSubscription> decode(byte[] json) {
         try {
-            ConfigReader fields = ConfigReader.of("durable subscription", Json.readUntrusted(json));
+            ConfigReader fields = ConfigReader.of("durable subscription", Json.readSmall(json));
             String position = fields.getString("position");
             return Optional.of(
                     new DurableSubscription(
@@ -62,7 +62,7 @@ record DurableSubscription(
     byte[] encodeReplacing(byte[] stored) {
         var fields = new LinkedHashMap<Object, Object>();
         try {
-            if (Json.readUntrusted(stored) instanceof Map<?, ?> previous) {
+            if (Json.readSmall(stored) instanceof Map<?, ?> previous) {
                 fields.putAll(previous);
             }
         } catch (InvalidJsonException e) {

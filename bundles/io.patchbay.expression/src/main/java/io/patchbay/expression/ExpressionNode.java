@@ -28,8 +28,9 @@ sealed interface ExpressionNode {
 
     /** Evaluates this node as text; see {@link Template#evaluateParts}. */
     default void addParts(EvaluationContext evaluation, List<Template.Part> parts) {
-        String text = ValueConversions.asString(evaluate(evaluation));
-        evaluation.chargeFor(text);
+        String text = evaluation.toText(evaluate(evaluation));
+
+        evaluation.chargeCharacters(3L * text.length()); // callers percent-encode it
         var sources = new HashSet<String>();
         collectSources(sources);
         parts.add(new Template.Part(text, sources));
@@ -191,6 +192,7 @@ sealed interface ExpressionNode {
                                     ? value
                                     : operator.parseArgument(values.size(), value));
                 }
+                TextOperators.chargeAhead(operator, input, values, evaluation);
                 Object result = operator.function().apply(input, values);
                 evaluation.chargeFor(result);
                 return result;
@@ -227,8 +229,8 @@ sealed interface ExpressionNode {
         public Object evaluate(EvaluationContext evaluation) {
             var text = new StringBuilder();
             for (ExpressionNode part : parts) {
-                String next = ValueConversions.asString(part.evaluate(evaluation));
-                evaluation.chargeFor(next);
+                String next = evaluation.toText(part.evaluate(evaluation));
+
                 text.append(next);
             }
             return text.toString();

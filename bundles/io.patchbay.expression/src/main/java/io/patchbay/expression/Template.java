@@ -1,6 +1,8 @@
 package io.patchbay.expression;
 
 import io.patchbay.expression.ExpressionNode.Constant;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,18 @@ public final class Template {
     }
 
     /**
+     * Like {@link #evaluate(Map)}, for a context that a peer controls. Charges the values that it
+     * creates.
+     *
+     * @throws DecodeLimitException if the budget is exceeded
+     */
+    public @Nullable Object evaluate(Map<String, ?> context, DecodeBudget budget) {
+        return root instanceof Constant constant
+                ? constant.value()
+                : root.evaluate(new EvaluationContext(context, budget));
+    }
+
+    /**
      * A piece of the text that a template produces.
      *
      * @param sources the context paths from which the text derives; empty if the template itself
@@ -47,11 +61,12 @@ public final class Template {
      * Evaluates a text template, and returns its pieces in order so that the caller can escape
      * those from the context. Escaping the context instead would not cover what operators produce.
      *
-     * @throws EvaluationException as {@link #evaluate} does
+     * @throws EvaluationException as {@link #evaluate(Map)} does
+     * @throws DecodeLimitException if the budget is exceeded
      */
-    public List<Part> evaluateParts(Map<String, ?> context) {
+    public List<Part> evaluateParts(Map<String, ?> context, DecodeBudget budget) {
         var parts = new ArrayList<Part>();
-        root.addParts(new EvaluationContext(context), parts);
+        root.addParts(new EvaluationContext(context, budget), parts);
         return parts;
     }
 

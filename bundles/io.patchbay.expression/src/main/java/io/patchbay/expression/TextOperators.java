@@ -6,6 +6,7 @@ import static io.patchbay.expression.ValueConversions.asString;
 import static io.patchbay.expression.ValueConversions.asText;
 
 import io.patchbay.expression.Operator.InvalidOperandException;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ final class TextOperators {
     /** Limits the cost of a search, which is the product of both lengths in the worst case. */
     private static final int MAX_SEARCH_LENGTH = 256;
 
+    private static final int MAX_SEARCH_VALUE_BYTES = 32 << 10;
     private static final int MAX_PARTS = 1 << 16;
     private static final int MAX_JOINED_LENGTH = EvaluationContext.MAX_COST * 16;
 
@@ -78,8 +80,59 @@ final class TextOperators {
 
     private TextOperators() {}
 
+    /** Charges for the text that an operator is about to create, which can dwarf its operands. */
+    static void chargeAhead(
+            Operator operator,
+            @Nullable Object input,
+            List<@Nullable Object> args,
+            EvaluationContext evaluation) {
+        switch (operator.name()) {
+            case "string", "boolean", "equals", "starts_with", "ends_with" -> {
+                evaluation.chargeConversion(input);
+                args.forEach(evaluation::chargeConversion);
+            }
+            case "join" -> {
+                evaluation.chargeConversion(input);
+                chargeSeparators(asList(input).size(), args.getFirst(), evaluation);
+            }
+            case "split" -> chargeParts(input, args.getFirst(), evaluation);
+            case "level" -> chargeParts(input, args.size() == 1 ? "/" : args.getLast(), evaluation);
+            case "replace" ->
+                    chargeSeparators(
+                            chargeParts(input, args.getFirst(), evaluation),
+                            args.getLast(),
+                            evaluation);
+            default -> {}
+        }
+    }
+
+    /** Returns the number of parts. */
+    private static int chargeParts(
+            @Nullable Object value, @Nullable Object separatorValue, EvaluationContext evaluation) {
+        String text = asText(value);
+        String separator = asString(separatorValue);
+        int count = 1;
+        for (int at = text.indexOf(separator);
+                at >= 0 && count < MAX_PARTS;
+                at = text.indexOf(separator, at + separator.length())) {
+            count++;
+        }
+        evaluation.chargeItems(count);
+        evaluation.chargeCharacters(text.length());
+        return count;
+    }
+
+    private static void chargeSeparators(
+            long count, @Nullable Object separator, EvaluationContext evaluation) {
+        evaluation.chargeConversion(separator);
+        evaluation.chargeCharacters(
+                Math.min(count * asString(separator).length(), MAX_JOINED_LENGTH));
+    }
+
     private static String searchText(@Nullable Object argument) {
-        String text = asString(argument);
+        // Rejects a large list or map before it is written as JSON.
+        String text =
+                DecodeBudget.sizeOf(argument) > MAX_SEARCH_VALUE_BYTES ? "" : asString(argument);
         if (text.isEmpty() || text.length() > MAX_SEARCH_LENGTH) {
             throw new InvalidOperandException(
                     "expected text of 1 to " + MAX_SEARCH_LENGTH + " characters to search for");

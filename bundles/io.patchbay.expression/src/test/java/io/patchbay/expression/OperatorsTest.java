@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.json.Json;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -186,5 +189,15 @@ class OperatorsTest {
     @SuppressWarnings("unchecked")
     private static Map<String, ?> document(String json) throws Exception {
         return (Map<String, ?>) Json.read(json.getBytes(UTF_8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x{{r}}", "{{r |> string}}", "{{r |> equals(1)}}", "{{r |> join(x)}}"})
+    void chargesTextBeforeCreatingIt(String source) throws InvalidExpressionException {
+        Template template = new ExpressionCompiler(Map.of(), Set.of("r")).compile(source, "");
+        var context = Map.of("r", Collections.nCopies(1 << 20, "x".repeat(1 << 20)));
+
+        assertThatThrownBy(() -> template.evaluate(context, new DecodeBudget(8 << 20)))
+                .isInstanceOf(DecodeLimitException.class);
     }
 }

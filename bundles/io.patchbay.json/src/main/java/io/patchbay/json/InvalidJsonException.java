@@ -11,7 +11,7 @@ public final class InvalidJsonException extends Exception {
         this.exceedsHeap = exceedsHeap;
     }
 
-    /** Returns whether the document has more values than {@link Json#readUntrusted} allows. */
+    /** Returns whether the document needs more memory than its limit allows. */
     public boolean exceedsHeap() {
         return exceedsHeap;
     }

@@ -7,14 +7,13 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.PrettyPrinter;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 
 import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +39,13 @@ public final class Json {
                     .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                     .build();
 
-    /** The estimated heap size of the objects created for one token. */
-    private static final int TOKEN_BYTES = 80;
+    private static final int SMALL_BASE_BYTES = 256 << 10;
+    private static final int SMALL_EXPANSION = 4;
+
+    /** Output exists in the writer's buffer and in the result. */
+    private static final int OUTPUT_COPIES = 2;
+
+    private static final int MAX_DOUBLE_LENGTH = 24;
 
     /** Matches a source location embedded in a Jackson error message. */
     private static final Pattern SOURCE_LOCATION =
@@ -50,30 +54,40 @@ public final class Json {
     private Json() {}
 
     /**
-     * Reads a document received from a peer. Unlike {@link #read(byte[])}, it limits the number of
-     * objects to about {@link DecodeBudget#DEFAULT_LIMIT_BYTES}. The caller limits the encoded
-     * length.
+     * Like {@link #read(byte[])}, for a document from a peer. Keep the budget open while the result
+     * is in use.
      *
-     * @throws InvalidJsonException if the document is malformed or exceeds the limit
+     * @throws DecodeLimitException if the budget is exceeded
      */
-    public static @Nullable Object readUntrusted(byte[] json) throws InvalidJsonException {
-        var limits = StreamReadConstraints.builder().maxTokenCount(maxTokens()).build();
-        return read(JSON.rebuild().streamReadConstraints(limits).build(), json);
+    public static @Nullable Object readUntrusted(byte[] json, DecodeBudget budget)
+            throws InvalidJsonException {
+        budget.reserveAhead(json.length);
+        // A factory retains thousands of member names of any length, so each document gets its own.
+        return read(JSON.copy(), json, budget);
     }
 
-    private static long maxTokens() {
-        return DecodeBudget.DEFAULT_LIMIT_BYTES / TOKEN_BYTES;
+    /**
+     * Reads a token or a similar document from a peer without an account. The caller must limit its
+     * length, and must not keep the result while it waits.
+     *
+     * @throws InvalidJsonException also if the values need more than 256 KiB plus four times the
+     *     length
+     */
+    public static @Nullable Object readSmall(byte[] json) throws InvalidJsonException {
+        return read(json, SMALL_BASE_BYTES + (long) SMALL_EXPANSION * json.length);
     }
 
-    /** Returns an upper estimate of the heap size of a document's objects, without their text. */
-    public static long estimateStructureBytes(byte[] json) {
-        long tokens = 1;
-        for (byte b : json) {
-            if (b == ',' || b == ':' || b == '{' || b == '[') {
-                tokens++;
-            }
+    /**
+     * Like {@link #read(byte[])}, for a document that may have been stored with a larger heap.
+     *
+     * @throws InvalidJsonException also if the values need more memory than the limit
+     */
+    public static @Nullable Object read(byte[] json, long limitBytes) throws InvalidJsonException {
+        try {
+            return readUntrusted(json, new DecodeBudget(limitBytes));
+        } catch (DecodeLimitException e) {
+            throw new InvalidJsonException(String.valueOf(e.getMessage()), true);
         }
-        return Math.min(tokens, maxTokens()) * TOKEN_BYTES;
     }
 
     /**
@@ -84,17 +98,16 @@ public final class Json {
      *     trailing content
      */
     public static @Nullable Object read(byte[] json) throws InvalidJsonException {
-        // A factory retains thousands of member names of any length, so each document gets its own.
-        return read(JSON.copy(), json);
+        return read(json, Long.MAX_VALUE);
     }
 
-    private static @Nullable Object read(JsonFactory factory, byte[] json)
+    private static @Nullable Object read(JsonFactory factory, byte[] json, DecodeBudget budget)
             throws InvalidJsonException {
         try (JsonParser parser = factory.createParser(json)) {
             if (parser.nextToken() == null) {
                 throw invalid(parser.currentTokenLocation(), "the document is empty");
             }
-            Object root = readRoot(parser);
+            Object root = readValue(parser, budget);
             if (parser.nextToken() != null) {
                 throw invalid(parser.currentTokenLocation(), "nothing may follow the document");
             }
@@ -103,20 +116,6 @@ public final class Json {
             throw invalid(e.getLocation(), e.getOriginalMessage());
         } catch (IOException e) {
             throw invalid(null, "invalid character encoding");
-        }
-    }
-
-    private static @Nullable Object readRoot(JsonParser parser)
-            throws IOException, InvalidJsonException {
-        try {
-            return readValue(parser);
-        } catch (StreamConstraintsException e) {
-            // Jackson throws the same type for its limits on nesting and length.
-            if (parser.currentTokenCount() > maxTokens()) {
-                throw new InvalidJsonException(
-                        "expected JSON with at most " + maxTokens() + " tokens", true);
-            }
-            throw e;
         }
     }
 
@@ -131,34 +130,39 @@ public final class Json {
         return new InvalidJsonException(position + ": " + problem, false);
     }
 
-    private static @Nullable Object readValue(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> readObject(parser);
-            case START_ARRAY -> readArray(parser);
-            case VALUE_STRING -> parser.getText();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            case VALUE_NULL -> null;
-            default -> parser.getNumberValue();
-        };
+    private static @Nullable Object readValue(JsonParser parser, DecodeBudget budget)
+            throws IOException {
+        Object value =
+                switch (parser.currentToken()) {
+                    case START_OBJECT -> readObject(parser, budget);
+                    case START_ARRAY -> readArray(parser, budget);
+                    case VALUE_STRING -> parser.getText();
+                    case VALUE_TRUE -> true;
+                    case VALUE_FALSE -> false;
+                    case VALUE_NULL -> null;
+                    default -> parser.getNumberValue();
+                };
+        budget.chargeValue(value);
+        return value;
     }
 
     @SuppressWarnings("NullAway") // JSON values may be null.
-    private static Object readObject(JsonParser parser) throws IOException {
+    private static Object readObject(JsonParser parser, DecodeBudget budget) throws IOException {
         var object = new LinkedHashMap<String, Object>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = parser.currentName();
+            budget.chargeEntry(key);
             parser.nextToken();
-            object.put(key, readValue(parser));
+            object.put(key, readValue(parser, budget));
         }
         return object;
     }
 
     @SuppressWarnings("NullAway") // JSON values may be null.
-    private static Object readArray(JsonParser parser) throws IOException {
+    private static Object readArray(JsonParser parser, DecodeBudget budget) throws IOException {
         var array = new ArrayList<Object>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            array.add(readValue(parser));
+            array.add(readValue(parser, budget));
         }
         return array;
     }
@@ -170,6 +174,63 @@ public final class Json {
      */
     public static byte[] write(@Nullable Object value) {
         return serialize(value, null);
+    }
+
+    /**
+     * Like {@link #write(Object)}, for values that a peer controls.
+     *
+     * @throws DecodeLimitException if the output exceeds the budget
+     */
+    public static byte[] write(@Nullable Object value, DecodeBudget budget) {
+        chargeOutput(value, budget);
+        return write(value);
+    }
+
+    /**
+     * Charges the memory for writing a value as JSON or in a more compact format. The output can be
+     * much larger than the value, because of escapes and of parts that occur repeatedly.
+     *
+     * @throws DecodeLimitException if the budget is exceeded
+     */
+    public static void chargeOutput(@Nullable Object value, DecodeBudget budget) {
+        long length =
+                switch (value) {
+                    case String text -> escapedLength(text);
+                    case Long number ->
+                            2 + (Long.SIZE - Long.numberOfLeadingZeros(Math.abs(number))) / 3;
+                    case Double number -> MAX_DOUBLE_LENGTH;
+                    case byte[] binary -> escapedLength("\0") + 4L * Math.ceilDiv(binary.length, 3);
+                    case Map<?, ?> object -> {
+                        for (var member : object.entrySet()) {
+                            chargeOutput(member.getKey(), budget);
+                            chargeOutput(member.getValue(), budget);
+                        }
+                        yield 2;
+                    }
+                    case Collection<?> array -> {
+                        for (Object item : array) {
+                            chargeOutput(item, budget);
+                        }
+                        yield 2;
+                    }
+                    case null, default -> escapedLength(String.valueOf(value));
+                };
+        budget.charge(OUTPUT_COPIES * (length + 1)); // with a separator
+    }
+
+    private static long escapedLength(String text) {
+        long length = 2L + text.length();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' || c == '\\' || c == '\n') {
+                length++;
+            } else if (c < ' ' || Character.isSurrogate(c)) {
+                length += 5;
+            } else if (c >= 0x80) {
+                length += 2;
+            }
+        }
+        return length;
     }
 
     /** Like {@link #write(Object)}, with one member or item per line. */

@@ -3,6 +3,9 @@ package io.patchbay.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +43,7 @@ class JsonTest {
         byte[] json = "{\"chosen by a peer\": 1}".getBytes(StandardCharsets.UTF_8);
 
         assertThat(firstName(Json.read(json))).isNotSameAs(firstName(Json.read(json)));
-        assertThat(firstName(Json.readUntrusted(json)))
-                .isNotSameAs(firstName(Json.readUntrusted(json)));
+        assertThat(firstName(Json.readSmall(json))).isNotSameAs(firstName(Json.readSmall(json)));
     }
 
     private static Object firstName(@Nullable Object document) {
@@ -88,11 +91,35 @@ class JsonTest {
 
     @Test
     void limitsTheValuesOfUntrustedDocumentsOnly() throws InvalidJsonException {
-        int count = (int) (Runtime.getRuntime().maxMemory() / 512);
-        byte[] json = ("[" + "0,".repeat(count) + "0]").getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> Json.readUntrusted(json))
+        byte[] json = ("[" + "[],".repeat(10_000) + "0]").getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> Json.readSmall(json))
                 .isInstanceOfSatisfying(
                         InvalidJsonException.class, e -> assertThat(e.exceedsHeap()).isTrue());
-        assertThat(((List<?>) Json.read(json)).size()).isEqualTo(count + 1);
+        assertThatThrownBy(() -> Json.readUntrusted(json, new DecodeBudget(100_000)))
+                .isInstanceOf(DecodeLimitException.class);
+        assertThat(((List<?>) Json.read(json)).size()).isEqualTo(10_001);
+    }
+
+    @Test
+    void chargesAtLeastTwiceTheOutput() {
+        for (Object value :
+                List.of(
+                        "\1\t\n\"é€\uD83C\uDF0D",
+                        Long.MIN_VALUE,
+                        -1000L,
+                        -Double.MAX_VALUE,
+                        new byte[100],
+                        Map.of("\1", List.of(true, 1)))) {
+            var budget = new DecodeBudget();
+            int length = Json.write(value, budget).length;
+            assertThat(budget.usedBytes()).isGreaterThanOrEqualTo(2L * length);
+        }
+    }
+
+    @Test
+    void refusesRepeatedValuesBeforeWritingThem() {
+        Object value = Collections.nCopies(1 << 20, "x".repeat(1 << 20));
+        assertThatThrownBy(() -> Json.write(value, new DecodeBudget(8 << 20)))
+                .isInstanceOf(DecodeLimitException.class);
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.mcp;
 
 import io.patchbay.api.contract.PayloadSchema;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
@@ -48,8 +49,8 @@ record Arguments(String argsKey) {
         };
     }
 
-    /** Returns the object for a payload that is already decoded. */
-    Map<String, Object> toObject(Payload payload) {
+    /** Returns the object for a payload. */
+    Map<String, Object> toObject(DecodedPayload payload) {
         var object = new LinkedHashMap<>(payload.kwargs());
         if (!payload.args().isEmpty()) {
             object.put(argsKey, payload.args());

@@ -21,6 +21,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.mcp.ProtectedResource.Credentials;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.slf4j.Logger;
@@ -193,9 +194,9 @@ final class McpEndpoint implements HttpRoute, AutoCloseable {
 
     private CompletionStage<HttpResponse> post(
             HttpRequest request, Credentials credentials, String owner, byte[] body) {
-        long bytes = McpJson.estimateBytes(body);
-        reserveMemory(request, bytes + EventStream.BUFFER_BYTES);
-        JSONRPCMessage message = McpJson.parse(body);
+        reserveMemory(request, EventStream.BUFFER_BYTES);
+        DecodeBudget budget = request.exchange().openDecodeBudget();
+        JSONRPCMessage message = McpJson.parse(body, budget);
         if (message instanceof JSONRPCRequest call) {
             if (call.method().equals(McpSchema.METHOD_INITIALIZE)) {
                 return initialize(call, request, credentials, owner);
@@ -204,7 +205,7 @@ final class McpEndpoint implements HttpRoute, AutoCloseable {
                     SUBSCRIPTION_METHODS.contains(call.method())
                             ? ownSession(request, owner)
                             : anySession(request, owner);
-            return session.handle(call, bytes, request, credentials);
+            return session.handle(call, budget.usedBytes(), request, credentials);
         }
         McpSession session = anySession(request, owner);
         if (message instanceof JSONRPCNotification notification

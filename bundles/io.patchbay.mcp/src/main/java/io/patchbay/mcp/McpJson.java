@@ -3,6 +3,7 @@ package io.patchbay.mcp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -29,6 +30,7 @@ import reactor.core.publisher.Mono;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 
 /** Reads and writes the JSON of MCP messages, with limits for what clients send. Thread-safe. */
@@ -37,9 +39,6 @@ final class McpJson {
 
     private static final int MAX_DEPTH = 64;
     private static final int MAX_TOKENS = 100_000;
-
-    /** The estimated heap size of the objects for one token, which are copied while parsing. */
-    private static final int TOKEN_BYTES = 160;
 
     /**
      * Limits written JSON, which exists in several copies. The limit of a WAMP message does not,
@@ -73,32 +72,44 @@ final class McpJson {
     /** Loads the classes of the mapper and of Reactor, which would stall an event loop. */
     static void warmUp() {
         var request = new JSONRPCRequest(McpSchema.METHOD_PING, 1, Map.of());
-        Mono.just(request).map(McpJson::write).map(McpJson::parse).subscribe();
+        Mono.just(request)
+                .map(McpJson::write)
+                .map(json -> parse(json, new DecodeBudget()))
+                .subscribe();
         write(Tool.builder("tool", Map.of("type", "object")).build());
         write(JSONRPCResponse.result(1, CallToolResult.builder().addTextContent("text").build()));
     }
 
-    /** Returns an upper estimate of the heap size of a parsed message. */
-    static long estimateBytes(byte[] json) {
-        long tokens = 1;
-        for (byte b : json) {
-            if (b == ',' || b == ':' || b == '{' || b == '[') {
-                tokens++;
+    /** Charges the values of a message before the SDK, which takes no budget, creates them. */
+    private static void chargeValues(String json, DecodeBudget budget) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(json)) {
+            while (parser.nextToken() != null) {
+                switch (parser.currentToken()) {
+                    case START_OBJECT -> budget.chargeValue(Map.of());
+                    case START_ARRAY -> budget.chargeValue(List.of());
+                    case FIELD_NAME -> budget.chargeEntry(parser.currentName());
+                    case END_OBJECT, END_ARRAY -> {}
+                    default -> budget.chargeValue(parser.getText());
+                }
             }
         }
-        return 2L * json.length + Math.min(tokens, MAX_TOKENS) * TOKEN_BYTES;
+        budget.charge(budget.usedBytes()); // the payload of a call is a copy
     }
 
     /**
-     * @throws HttpRejection if the body is not a single JSON-RPC message
+     * @throws HttpRejection if the body is not a single JSON-RPC message, or exceeds the budget
      */
-    static JSONRPCMessage parse(byte[] body) {
+    static JSONRPCMessage parse(byte[] body, DecodeBudget budget) {
         try {
-            JSONRPCMessage message =
-                    McpSchema.deserializeJsonRpcMessage(MAPPER, new String(body, UTF_8));
+            budget.reserveAhead(2L * body.length);
+            String json = new String(body, UTF_8);
+            chargeValues(json, budget);
+            JSONRPCMessage message = McpSchema.deserializeJsonRpcMessage(MAPPER, json);
             if (McpSchema.JSONRPC_VERSION.equals(message.jsonrpc())) {
                 return message;
             }
+        } catch (DecodeLimitException e) {
+            throw new HttpRejection(e.isTemporary() ? 503 : 413, String.valueOf(e.getMessage()));
         } catch (MismatchedInputException | RuntimeException e) {
             throw new HttpRejection(
                     400, "expected one JSON-RPC message, not a batch or other value");
@@ -137,11 +148,16 @@ final class McpJson {
      * @throws DecodeLimitException if the JSON is too large
      */
     static byte[] write(Object value) {
-        return write(value, MAX_WRITTEN_BYTES);
+        return write(value, new DecodeBudget());
     }
 
-    private static byte[] write(Object value, long maxBytes) {
-        var buffer = new LimitedBuffer(maxBytes);
+    /** Like {@link #write(Object)}, for a value that contains a payload. */
+    static byte[] write(Object value, DecodeBudget budget) {
+        return write(value, MAX_WRITTEN_BYTES, budget);
+    }
+
+    private static byte[] write(Object value, long maxBytes, DecodeBudget budget) {
+        var buffer = new LimitedBuffer(maxBytes, budget);
         try {
             JACKSON.writeValue(buffer, value);
             return buffer.toByteArray();
@@ -153,15 +169,19 @@ final class McpJson {
     }
 
     private static final class LimitedBuffer extends ByteArrayOutputStream {
+        private final DecodeBudget limit;
         private final DecodeBudget budget;
 
-        LimitedBuffer(long maxBytes) {
-            this.budget = new DecodeBudget(maxBytes, bytes -> true);
+        LimitedBuffer(long maxBytes, DecodeBudget budget) {
+            this.limit = new DecodeBudget(maxBytes);
+            this.budget = budget;
         }
 
         @Override
         public synchronized void write(byte[] bytes, int offset, int length) {
-            budget.charge(length);
+            limit.charge(length);
+            budget.charge(2L * length); // the buffer and its copy
+
             super.write(bytes, offset, length);
         }
     }
@@ -169,8 +189,8 @@ final class McpJson {
     /**
      * @throws DecodeLimitException if the JSON is too large
      */
-    static String payloadText(Map<String, Object> payload) {
-        return new String(write(payload, MAX_PAYLOAD_TEXT_BYTES), UTF_8);
+    static String payloadText(Map<String, Object> payload, DecodeBudget budget) {
+        return new String(write(payload, MAX_PAYLOAD_TEXT_BYTES, budget), UTF_8);
     }
 
     static String text(Object value) {

@@ -7,9 +7,12 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -47,6 +51,17 @@ record McpRequest(
                     ? Map.of(key, described)
                     : Map.of(key, described, "nextCursor", nextCursor);
         }
+    }
+
+    /**
+     * Decodes and converts a payload. It stays charged until the subscriber has written the result.
+     */
+    <T> Mono<T> decode(Payload payload, BiFunction<DecodedPayload, DecodeBudget, T> converter) {
+        return Mono.using(
+                wamp::openDecodeBudget,
+                budget -> Mono.fromSupplier(() -> converter.apply(payload.decode(budget), budget)),
+                DecodeBudget::close,
+                /* eager= */ false);
     }
 
     /** Asks the grants and any dynamic authorizers. */

@@ -9,11 +9,13 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.mcp.Offers.OfferedResource;
 import io.patchbay.mcp.Offers.Topic;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -116,7 +118,17 @@ final class Resources {
                                 .flatMap(Mono::justOrEmpty)
                         : requireAllowed(request, topic, uri)
                                 .flatMap(allowed -> subscription.read());
-        return event.map(payload -> List.of(contents(uri, topic.resource(), payload.decoded())))
+        return event.flatMap(
+                        payload ->
+                                request.decode(
+                                        payload,
+                                        (values, budget) ->
+                                                List.of(
+                                                        contents(
+                                                                uri,
+                                                                topic.resource(),
+                                                                values,
+                                                                budget))))
                 .defaultIfEmpty(List.of())
                 .map(contents -> Map.<String, Object>of("contents", contents))
                 .onErrorMap(failure -> translate(failure, uri));
@@ -149,7 +161,8 @@ final class Resources {
                         });
     }
 
-    private Map<String, Object> contents(String uri, OfferedResource resource, Payload event) {
+    private Map<String, Object> contents(
+            String uri, OfferedResource resource, DecodedPayload event, DecodeBudget budget) {
         String type = resource.mimeType();
         Object first = event.args().isEmpty() ? null : event.args().getFirst();
         if (type != null && first instanceof byte[] binary) {
@@ -158,7 +171,7 @@ final class Resources {
         if (type != null && first instanceof String text) {
             return Map.of("uri", uri, "mimeType", type, "text", text);
         }
-        String json = McpJson.payloadText(context.offers().arguments().toObject(event));
+        String json = McpJson.payloadText(context.offers().arguments().toObject(event), budget);
         return Map.of("uri", uri, "mimeType", McpJson.MEDIA_TYPE, "text", json);
     }
 
@@ -246,6 +259,8 @@ final class Resources {
         return switch (failure) {
             case WampException e when e.error().equals(WampError.NOT_AUTHORIZED) -> notFound(uri);
             case WampException e -> internalError(e.error().toString());
+            case DecodeLimitException e when e.isTemporary() ->
+                    internalError(WampError.UNAVAILABLE.toString());
             case DecodeLimitException e -> internalError("the event is too large");
             default -> failure;
         };

@@ -13,6 +13,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -130,11 +131,11 @@ final class RunningRequest implements McpStreamableServerTransport {
 
     private void sendResponse(JSONRPCResponse message) {
         byte[] json;
-        try {
-            json = McpJson.write(message);
+        try (DecodeBudget budget = http.exchange().openDecodeBudget()) {
+            json = McpJson.write(message, budget);
         } catch (DecodeLimitException e) {
             metrics.dropped.increment();
-            send(error("the result is too large"));
+            send(error(e.isTemporary() ? "no memory for the result" : "the result is too large"));
             return;
         }
         if (http.exchange().reserveMemory(json.length)) {

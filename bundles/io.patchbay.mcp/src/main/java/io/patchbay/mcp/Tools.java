@@ -1,6 +1,5 @@
 package io.patchbay.mcp;
 
-import io.modelcontextprotocol.server.McpAsyncServerExchange;
 import io.modelcontextprotocol.spec.McpError;
 import io.modelcontextprotocol.spec.McpSchema.CallToolResult;
 import io.modelcontextprotocol.spec.McpSchema.ProgressNotification;
@@ -9,11 +8,13 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.mcp.Offers.OfferedTool;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -70,19 +71,25 @@ record Tools(EndpointContext context) {
         LocalSession.ProgressHandler progress = (details, part) -> {};
         if (isProgressToken(token) && EventStream.isAcceptedBy(request.http())) {
             options = options.with("receive_progress", true);
-            progress =
-                    new ProgressForwarder(
-                            request.exchange(), Objects.requireNonNull(token), context);
+            progress = new ProgressForwarder(request, Objects.requireNonNull(token), context);
         }
         LocalSession.Call call =
                 request.wamp().startCall(tool.procedure(), options, payload, progress);
         return McpRequest.await(call.result())
                 .doOnCancel(call::cancel)
-                .map(result -> success(tool, result.payload().decoded()))
+                .flatMap(
+                        result ->
+                                request.decode(
+                                        result.payload(),
+                                        (values, budget) -> success(tool, values, budget)))
                 .onErrorResume(WampException.class, error -> failure(request, tool, error))
                 .onErrorResume(
                         DecodeLimitException.class,
-                        tooLarge -> Mono.just(error(WampError.PAYLOAD_SIZE_EXCEEDED, "")));
+                        limit ->
+                                Mono.just(
+                                        error(
+                                                WampException.of(limit).error(),
+                                                String.valueOf(limit.getMessage()))));
     }
 
     /** Charges the rate quotas, or their refusals would reveal which forbidden tools exist. */
@@ -90,7 +97,7 @@ record Tools(EndpointContext context) {
         try {
             request.wamp().chargeRequest();
         } catch (WampException e) {
-            return Mono.just(error(e.error(), describe(context, e.payload())));
+            return Mono.just(error(e.error(), e.text()));
         }
         return Mono.error(unknownTool());
     }
@@ -118,19 +125,19 @@ record Tools(EndpointContext context) {
         return options;
     }
 
-    private Object success(OfferedTool tool, Payload result) {
+    private Object success(OfferedTool tool, DecodedPayload result, DecodeBudget budget) {
         if (tool.returnsContent()) {
             return content(result);
         }
         Map<String, Object> object = context.offers().arguments().toObject(result);
         return CallToolResult.builder()
-                .addTextContent(McpJson.payloadText(object))
+                .addTextContent(McpJson.payloadText(object, budget))
                 .structuredContent(object)
                 .build();
     }
 
     /** Passes the blocks on unchanged, except that binary values become Base64. */
-    private static Object content(Payload result) {
+    private static Object content(DecodedPayload result) {
         return result.args().stream().allMatch(Tools::isContentBlock)
                 ? Map.of("content", result.args())
                 : error(INVALID_RESULT, "expected MCP content blocks");
@@ -151,7 +158,14 @@ record Tools(EndpointContext context) {
                         : Mono.just(true);
         return isVisible
                 .filter(visible -> visible)
-                .map(visible -> error(error.error(), describe(context, error.payload().decoded())))
+                .flatMap(
+                        visible ->
+                                request.decode(
+                                        error.payload(),
+                                        (values, budget) ->
+                                                error(
+                                                        error.error(),
+                                                        describe(context, values, budget))))
                 .switchIfEmpty(Mono.error(Tools::unknownTool));
     }
 
@@ -167,14 +181,15 @@ record Tools(EndpointContext context) {
     }
 
     /** Returns a single string as it is, and any other payload as JSON. */
-    private static String describe(EndpointContext context, Payload payload) {
-        if (payload.count() == 0) {
+    private static String describe(
+            EndpointContext context, DecodedPayload payload, DecodeBudget budget) {
+        if (payload.isEmpty()) {
             return "";
         }
-        boolean isSingle = payload.args().size() == 1 && !payload.hasKwargs();
+        boolean isSingle = payload.args().size() == 1 && payload.kwargs().isEmpty();
         return isSingle && payload.args().getFirst() instanceof String text
                 ? text
-                : McpJson.payloadText(context.offers().arguments().toObject(payload));
+                : McpJson.payloadText(context.offers().arguments().toObject(payload), budget);
     }
 
     /**
@@ -182,27 +197,27 @@ record Tools(EndpointContext context) {
      * {@code total} and {@code message} have their MCP meaning.
      */
     private static final class ProgressForwarder implements LocalSession.ProgressHandler {
-        private final McpAsyncServerExchange exchange;
+        private final McpRequest request;
         private final Object token;
         private final EndpointContext context;
         private double last = Double.NEGATIVE_INFINITY;
 
-        ProgressForwarder(McpAsyncServerExchange exchange, Object token, EndpointContext context) {
-            this.exchange = exchange;
+        ProgressForwarder(McpRequest request, Object token, EndpointContext context) {
+            this.request = request;
             this.token = token;
             this.context = context;
         }
 
         @Override
         public void onProgress(Dict details, Payload part) {
-            try {
-                forward(part.decoded());
+            try (DecodeBudget budget = request.wamp().openDecodeBudget()) {
+                forward(part.decode(budget), budget);
             } catch (DecodeLimitException e) {
                 context.metrics().dropped.increment();
             }
         }
 
-        private void forward(Payload decoded) {
+        private void forward(DecodedPayload decoded, DecodeBudget budget) {
             Map<String, Object> kwargs = decoded.kwargs();
             // MCP requires the value to increase with each notification.
             last =
@@ -212,14 +227,14 @@ record Tools(EndpointContext context) {
             String message =
                     kwargs.get("message") instanceof String text
                             ? text
-                            : describe(context, decoded);
+                            : describe(context, decoded, budget);
             var notification =
                     ProgressNotification.builder(token, last)
                             .message(
                                     message.substring(
                                             0, Math.min(message.length(), MAX_PROGRESS_LENGTH)));
             finite(kwargs.get("total")).ifPresent(notification::total);
-            exchange.progressNotification(notification.build()).subscribe();
+            request.exchange().progressNotification(notification.build()).subscribe();
         }
 
         private static Optional<Double> finite(@Nullable Object value) {

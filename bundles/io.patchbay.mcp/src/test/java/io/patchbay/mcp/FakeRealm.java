@@ -44,6 +44,7 @@ final class FakeRealm implements LocalSessions {
     @Nullable Uri subscribeError;
     int remainingRequests = Integer.MAX_VALUE;
     boolean hasMemory = true;
+    boolean hasDecodeMemory = true;
     boolean hasDynamicAuthorizer;
 
     private final Set<String> revoked = new HashSet<>();
@@ -266,7 +267,7 @@ final class FakeRealm implements LocalSessions {
 
         @Override
         public DecodeBudget openDecodeBudget(long limit) {
-            return new DecodeBudget(limit);
+            return new DecodeBudget(limit, bytes -> hasDecodeMemory);
         }
 
         @Override

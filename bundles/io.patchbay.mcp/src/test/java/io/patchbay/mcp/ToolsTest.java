@@ -303,4 +303,14 @@ class ToolsTest extends McpFixture {
                    'items':{'$ref':'#/properties/@args/$defs/Id'}}}}
                 """));
     }
+
+    @Test
+    void reportsResultWithoutMemoryAsUnavailable() {
+        Exchange response = ann.request("tools/call", ADD);
+        realm.hasDecodeMemory = false;
+
+        call().complete(Payload.of("x".repeat(100_000)));
+
+        assertThat(response.message().toString()).contains("wamp.error.unavailable");
+    }
 }

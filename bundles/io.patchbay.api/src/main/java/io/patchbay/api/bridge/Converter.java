@@ -1,5 +1,7 @@
 package io.patchbay.api.bridge;
 
+import io.patchbay.wamp.format.DecodeBudget;
+
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -46,12 +48,14 @@ public interface Converter extends AutoCloseable {
 
     /**
      * Decodes untrusted data, which may be empty and must not be modified. Check declared lengths
-     * before allocating, and limit nesting and the size of the result, for example with a {@link
-     * io.patchbay.wamp.format.DecodeBudget}.
+     * before allocating, limit nesting, and charge each value to the budget.
      *
      * @param topic the broker topic that the record was received from
+     * @param budget valid during this call. If it throws because memory is short, the record is
+     *     retried, whichever exception the converter throws
      */
-    @Nullable Object decode(String topic, byte[] data) throws InvalidDataException, IOException;
+    @Nullable Object decode(String topic, byte[] data, DecodeBudget budget)
+            throws InvalidDataException, IOException;
 
     /** Releases all resources. */
     @Override

@@ -2,6 +2,7 @@ package io.patchbay.api.http;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -68,6 +69,14 @@ public interface HttpExchange {
      */
     default boolean reserveMemory(long bytes) {
         return true;
+    }
+
+    /**
+     * Opens a budget for decoded values, with the default limit. It draws on the memory of the
+     * request until it is closed or the request ends. Answer a temporary refusal with 503.
+     */
+    default DecodeBudget openDecodeBudget() {
+        return new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, this::reserveMemory);
     }
 
     /**

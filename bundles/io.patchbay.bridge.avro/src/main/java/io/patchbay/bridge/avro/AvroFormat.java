@@ -1,10 +1,12 @@
 package io.patchbay.bridge.avro;
 
 import io.patchbay.api.bridge.InvalidDataException;
+import io.patchbay.bridge.schema.DataLimits;
 import io.patchbay.bridge.schema.InvalidSchemaException;
 import io.patchbay.bridge.schema.ScalarMapping;
 import io.patchbay.bridge.schema.SchemaFormat;
 import io.patchbay.bridge.schema.SchemaSource;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.apache.avro.NameValidator;
 import org.apache.avro.Resolver;
@@ -78,11 +80,13 @@ record AvroFormat(ScalarMapping scalars, @Nullable Schema reader) implements Sch
         }
 
         @Override
-        public @Nullable Object decode(byte[] data, int offset) throws InvalidDataException {
+        public @Nullable Object decode(byte[] data, int offset, DecodeBudget budget)
+                throws InvalidDataException {
+            DecodeBudget limited = DataLimits.budgetFor(data.length, budget);
             AvroReader in =
                     isBareBytes
-                            ? new AvroReader(withLength(data, offset), 0, scalars)
-                            : new AvroReader(data, offset, scalars);
+                            ? new AvroReader(withLength(data, offset), 0, scalars, limited)
+                            : new AvroReader(data, offset, scalars, limited);
             return resolution == null ? in.decode(schema) : in.decode(resolution);
         }
 

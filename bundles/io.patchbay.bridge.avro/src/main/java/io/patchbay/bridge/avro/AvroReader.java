@@ -39,11 +39,7 @@ final class AvroReader {
         @Nullable Object read(int depth) throws IOException, InvalidDataException;
     }
 
-    AvroReader(byte[] data, int offset, ScalarMapping scalars) {
-        this(data, offset, scalars, DataLimits.budgetFor(data.length));
-    }
-
-    private AvroReader(byte[] data, int offset, ScalarMapping scalars, DecodeBudget budget) {
+    AvroReader(byte[] data, int offset, ScalarMapping scalars, DecodeBudget budget) {
         this.in = DecoderFactory.get().binaryDecoder(data, offset, data.length - offset, null);
         this.budget = budget;
         this.scalars = scalars;

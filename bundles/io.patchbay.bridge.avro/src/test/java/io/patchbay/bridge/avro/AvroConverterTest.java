@@ -14,6 +14,7 @@ import io.patchbay.bridge.schema.ScalarMapping;
 import io.patchbay.bridge.schema.SchemaSource;
 import io.patchbay.json.Json;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,7 +94,8 @@ class AvroConverterTest {
         Converter converter = converter(schema);
 
         assertThat(HEX.formatHex(converter.encode("t", json(value)))).isEqualTo(hex);
-        assertThat(text(converter.decode("t", HEX.parseHex(hex)))).isEqualTo(value);
+        assertThat(text(converter.decode("t", HEX.parseHex(hex), new DecodeBudget())))
+                .isEqualTo(value);
     }
 
     @Test
@@ -109,7 +111,7 @@ class AvroConverterTest {
         byte[] encoded = converter.encode("t", Map.of("a", new byte[] {0, -1}));
 
         assertThat(HEX.formatHex(encoded)).isEqualTo("0400ff0e0200");
-        var decoded = (Map<?, ?>) converter.decode("t", encoded);
+        var decoded = (Map<?, ?>) converter.decode("t", encoded, new DecodeBudget());
         assertThat((byte[]) decoded.get("a")).containsExactly(0, -1);
         assertThat(decoded.get("b")).isEqualTo("7");
     }
@@ -156,7 +158,7 @@ class AvroConverterTest {
     void rejectsMalformedData(String schema, String hex, String error) throws Exception {
         Converter converter = converter(schema);
 
-        assertThatThrownBy(() -> converter.decode("t", HEX.parseHex(hex)))
+        assertThatThrownBy(() -> converter.decode("t", HEX.parseHex(hex), new DecodeBudget()))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining(error);
     }
@@ -173,7 +175,12 @@ class AvroConverterTest {
     void rejectsDeepNesting() throws Exception {
         Converter converter = converter(NODE);
 
-        assertThatThrownBy(() -> converter.decode("t", HEX.parseHex("02".repeat(100_000) + "00")))
+        assertThatThrownBy(
+                        () ->
+                                converter.decode(
+                                        "t",
+                                        HEX.parseHex("02".repeat(100_000) + "00"),
+                                        new DecodeBudget()))
                 .hasMessageContaining("levels deep");
     }
 
@@ -196,10 +203,16 @@ class AvroConverterTest {
         var list = new SchemaSource("", "{\"type\":\"array\",\"items\":\"N\"}", List.of(node));
         var bytes = new SchemaSource("", "\"bytes\"", List.of());
 
-        assertThat(text(format.compile(list, true).decode(HEX.parseHex("ff020000"), 1)))
+        assertThat(
+                        text(
+                                format.compile(list, true)
+                                        .decode(HEX.parseHex("ff020000"), 1, new DecodeBudget())))
                 .isEqualTo("[{`next`:null}]");
         assertThat(format.compile(bytes, true).encode(new byte[] {7})).containsExactly(7);
-        assertThat((byte[]) format.compile(bytes, true).decode(new byte[] {0, 7}, 1))
+        assertThat(
+                        (byte[])
+                                format.compile(bytes, true)
+                                        .decode(new byte[] {0, 7}, 1, new DecodeBudget()))
                 .containsExactly(7);
     }
 
@@ -211,7 +224,7 @@ class AvroConverterTest {
                 .create(
                         ConfigReader.of(settings),
                         new ConverterFactory.Usage(false, false, true, base))
-                .decode("t", data);
+                .decode("t", data, new DecodeBudget());
     }
 
     @ParameterizedTest

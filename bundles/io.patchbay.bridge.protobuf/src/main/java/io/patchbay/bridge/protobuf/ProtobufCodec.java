@@ -11,6 +11,7 @@ import io.patchbay.api.bridge.InvalidDataException;
 import io.patchbay.bridge.schema.DataLimits;
 import io.patchbay.bridge.schema.ScalarMapping;
 import io.patchbay.bridge.schema.SchemaFormat;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -64,13 +65,15 @@ record ProtobufCodec(
     }
 
     @Override
-    public @Nullable Object decode(byte[] data, int offset) throws InvalidDataException {
+    public @Nullable Object decode(byte[] data, int offset, DecodeBudget budget)
+            throws InvalidDataException {
         try {
             CodedInputStream in = CodedInputStream.newInstance(data, offset, data.length - offset);
             Descriptor actual = isFramed ? readIndexes(in) : type;
             int start = offset + in.getTotalBytesRead();
             ByteString body = UnsafeByteOperations.unsafeWrap(data, start, data.length - start);
-            var reader = new MessageReader(types, scalars, DataLimits.budgetFor(data.length));
+            var reader =
+                    new MessageReader(types, scalars, DataLimits.budgetFor(data.length, budget));
             return reader.decode(actual, body, 0);
         } catch (IOException | RuntimeException e) {
             throw new InvalidDataException("invalid Protobuf message: " + e.getMessage());

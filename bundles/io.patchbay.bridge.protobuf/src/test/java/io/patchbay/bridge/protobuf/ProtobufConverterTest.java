@@ -19,6 +19,7 @@ import io.patchbay.bridge.schema.SchemaFormat;
 import io.patchbay.bridge.schema.SchemaSource;
 import io.patchbay.json.Json;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,7 +105,8 @@ class ProtobufConverterTest {
         Converter converter = converter(fields);
 
         assertThat(HEX.formatHex(converter.encode("t", json(value)))).isEqualTo(hex);
-        assertThat(text(converter.decode("t", HEX.parseHex(hex)))).isEqualTo(value);
+        assertThat(text(converter.decode("t", HEX.parseHex(hex), new DecodeBudget())))
+                .isEqualTo(value);
     }
 
     @Test
@@ -112,7 +114,7 @@ class ProtobufConverterTest {
         Converter converter = converter("wkt.Any a = 1; bytes b = 2;");
         byte[] data = HEX.parseHex("0a080a022f5812020801120200ff");
 
-        var decoded = (Map<?, ?>) converter.decode("t", data);
+        var decoded = (Map<?, ?>) converter.decode("t", data, new DecodeBudget());
 
         assertThat((byte[]) decoded.get("b")).containsExactly(0, -1);
         assertThat(converter.encode("t", decoded)).isEqualTo(data);
@@ -152,7 +154,7 @@ class ProtobufConverterTest {
     void rejectsMalformedData(String hex) throws Exception {
         Converter converter = converter("M a = 1; string b = 2; wkt.Timestamp c = 3;");
 
-        assertThatThrownBy(() -> converter.decode("t", HEX.parseHex(hex)))
+        assertThatThrownBy(() -> converter.decode("t", HEX.parseHex(hex), new DecodeBudget()))
                 .isInstanceOf(InvalidDataException.class);
     }
 
@@ -165,8 +167,14 @@ class ProtobufConverterTest {
         }
         byte[] nestedAny = BytesValue.of(any.toByteString()).toByteArray();
 
-        assertThatThrownBy(() -> converter.decode("t", nestedAny)).hasMessageContaining("deep");
-        assertThatThrownBy(() -> converter.decode("t", HEX.parseHex("7b".repeat(100_000))))
+        assertThatThrownBy(() -> converter.decode("t", nestedAny, new DecodeBudget()))
+                .hasMessageContaining("deep");
+        assertThatThrownBy(
+                        () ->
+                                converter.decode(
+                                        "t",
+                                        HEX.parseHex("7b".repeat(100_000)),
+                                        new DecodeBudget()))
                 .hasMessageContaining("deep");
     }
 
@@ -178,7 +186,10 @@ class ProtobufConverterTest {
         }
         Converter converter = converter(fields.toString());
 
-        assertThatThrownBy(() -> converter.decode("t", HEX.parseHex("0a00".repeat(1000))))
+        assertThatThrownBy(
+                        () ->
+                                converter.decode(
+                                        "t", HEX.parseHex("0a00".repeat(1000)), new DecodeBudget()))
                 .isInstanceOf(InvalidDataException.class);
     }
 
@@ -199,12 +210,13 @@ class ProtobufConverterTest {
                         .compile(schema, true);
 
         assertThat(HEX.formatHex(codec.encode(json("{`c`:{`x`:1}}")))).isEqualTo("0402000a020801");
-        assertThat(text(codec.decode(HEX.parseHex("0402000a020801"), 0)))
+        assertThat(text(codec.decode(HEX.parseHex("0402000a020801"), 0, new DecodeBudget())))
                 .isEqualTo("{`c`:{`x`:1}}");
-        assertThat(text(codec.decode(HEX.parseHex("000805"), 0))).isEqualTo("{`a`:5}");
+        assertThat(text(codec.decode(HEX.parseHex("000805"), 0, new DecodeBudget())))
+                .isEqualTo("{`a`:5}");
         assertThatThrownBy(() -> codec.encode(json("{`c`:{}}"))).hasMessageContaining("required");
         for (String indexes : List.of("0204", "0201", "feffffff0f00", "01", "")) {
-            assertThatThrownBy(() -> codec.decode(HEX.parseHex(indexes), 0))
+            assertThatThrownBy(() -> codec.decode(HEX.parseHex(indexes), 0, new DecodeBudget()))
                     .isInstanceOf(InvalidDataException.class);
         }
     }
@@ -218,7 +230,7 @@ class ProtobufConverterTest {
                   optional group G = 1 { option deprecated = true; enum E { A = 1; } optional E x = 2; }
                 }""");
 
-        assertThat(text(open("g.proto").decode("t", HEX.parseHex("0b10010c"))))
+        assertThat(text(open("g.proto").decode("t", HEX.parseHex("0b10010c"), new DecodeBudget())))
                 .isEqualTo("{`g`:{`x`:`A`}}");
     }
 
@@ -237,7 +249,13 @@ class ProtobufConverterTest {
         Files.write(base.resolve("m.desc"), set.build().toByteArray());
 
         for (String file : List.of("m.proto", "m.desc")) {
-            assertThat(text(open(file).decode("t", HEX.parseHex("0a040b10010c"))))
+            assertThat(
+                            text(
+                                    open(file)
+                                            .decode(
+                                                    "t",
+                                                    HEX.parseHex("0a040b10010c"),
+                                                    new DecodeBudget())))
                     .isEqualTo("{`c`:{`g`:{`x`:1}}}");
         }
         Files.writeString(base.resolve("c.proto"), "import \"c.proto\";");

@@ -16,10 +16,17 @@ public final class DataLimits {
     /**
      * Returns the heap budget for decoding one value. It grows with the encoded length, because a
      * few bytes can declare any number of empty items.
+     *
+     * @param parent the budget of the record, which is charged too
      */
-    public static DecodeBudget budgetFor(int encodedBytes) {
+    public static DecodeBudget budgetFor(int encodedBytes, DecodeBudget parent) {
         long limit = BASE_BYTES + MAX_EXPANSION * encodedBytes;
-        return new DecodeBudget(Math.min(limit, DecodeBudget.DEFAULT_LIMIT_BYTES), bytes -> true);
+        return new DecodeBudget(
+                limit,
+                bytes -> {
+                    parent.charge(bytes);
+                    return true;
+                });
     }
 
     /** Returns the depth of a container's items, or throws if it exceeds {@link #MAX_DEPTH}. */

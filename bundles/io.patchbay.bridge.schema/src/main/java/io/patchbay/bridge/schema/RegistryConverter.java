@@ -8,6 +8,7 @@ import io.patchbay.api.outbound.Outbound;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,7 +95,7 @@ final class RegistryConverter implements Converter {
     }
 
     @Override
-    public @Nullable Object decode(String topic, byte[] data)
+    public @Nullable Object decode(String topic, byte[] data, DecodeBudget decodeBudget)
             throws InvalidDataException, IOException {
         if (data.length < HEADER_BYTES || data[0] != MAGIC || data[1] < 0) {
             throw new InvalidDataException(
@@ -109,7 +110,7 @@ final class RegistryConverter implements Converter {
                 throw new InvalidDataException("schema ID " + id + ": " + e.getMessage());
             }
         }
-        return entry.codec.decode(data, HEADER_BYTES);
+        return entry.codec.decode(data, HEADER_BYTES, decodeBudget);
     }
 
     @Override

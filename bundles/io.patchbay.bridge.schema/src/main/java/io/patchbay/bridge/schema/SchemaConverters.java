@@ -7,6 +7,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.Outbound;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +71,9 @@ public final class SchemaConverters {
         }
 
         @Override
-        public @Nullable Object decode(String topic, byte[] data) throws InvalidDataException {
-            return codec.decode(data, 0);
+        public @Nullable Object decode(String topic, byte[] data, DecodeBudget budget)
+                throws InvalidDataException {
+            return codec.decode(data, 0, budget);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.schema;
 
 import io.patchbay.api.bridge.InvalidDataException;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public interface SchemaFormat {
         byte[] encode(Object value) throws InvalidDataException;
 
         /** Decodes the untrusted bytes from the offset to the end of the array. */
-        @Nullable Object decode(byte[] data, int offset) throws InvalidDataException;
+        @Nullable Object decode(byte[] data, int offset, DecodeBudget budget)
+                throws InvalidDataException;
     }
 }

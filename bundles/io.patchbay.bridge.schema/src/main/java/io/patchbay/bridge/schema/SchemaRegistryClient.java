@@ -293,7 +293,7 @@ final class SchemaRegistryClient implements AutoCloseable {
         int status = response.status();
         Object json;
         try {
-            json = Json.readUntrusted(response.body());
+            json = Json.readSmall(response.body());
         } catch (InvalidJsonException e) {
             throw new IOException("HTTP status " + status + " without a JSON body", e);
         }

@@ -20,6 +20,7 @@ import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testsupport.TestCertificate;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,7 +89,7 @@ class RegistryConverterTest {
                 }
 
                 @Override
-                public Object decode(byte[] data, int offset) {
+                public Object decode(byte[] data, int offset, DecodeBudget budget) {
                     return text;
                 }
             };
@@ -166,8 +167,8 @@ class RegistryConverterTest {
         registry.putAll(Map.of("username", "u", "password", "p"));
         Converter converter = decoder();
 
-        assertThat(converter.decode("t", framed(1, ""))).isEqualTo("c,ab,root");
-        assertThat(converter.decode("t", framed(1, ""))).isEqualTo("c,ab,root");
+        assertThat(converter.decode("t", framed(1, ""), new DecodeBudget())).isEqualTo("c,ab,root");
+        assertThat(converter.decode("t", framed(1, ""), new DecodeBudget())).isEqualTo("c,ab,root");
         assertThat(requests).hasSize(4);
         assertThat(authorization).isEqualTo("Basic dTpw");
     }
@@ -179,7 +180,7 @@ class RegistryConverterTest {
         long before = budget.used();
         Converter converter = decoder();
 
-        converter.decode("t", framed(1, ""));
+        converter.decode("t", framed(1, ""), new DecodeBudget());
         assertThat(budget.used() - before).isGreaterThan(1_000_000);
         converter.close();
 
@@ -195,8 +196,8 @@ class RegistryConverterTest {
         try {
             Converter converter = decoder();
 
-            assertThat(converter.decode("t", framed(1, ""))).isEqualTo(schema);
-            assertThat(converter.decode("t", framed(1, ""))).isEqualTo(schema);
+            assertThat(converter.decode("t", framed(1, ""), new DecodeBudget())).isEqualTo(schema);
+            assertThat(converter.decode("t", framed(1, ""), new DecodeBudget())).isEqualTo(schema);
             assertThat(requests).hasSize(2);
         } finally {
             other.close();
@@ -209,7 +210,7 @@ class RegistryConverterTest {
         Converter converter = decoder();
         for (int id : List.of(1, 2, 1, 3, 1, 2)) {
             responses.put("GET /schemas/ids/" + id, referring("s"));
-            converter.decode("t", framed(id, ""));
+            converter.decode("t", framed(id, ""), new DecodeBudget());
         }
 
         assertThat(requests)
@@ -237,18 +238,18 @@ class RegistryConverterTest {
         responses.put("GET /subjects/c/versions/1", referring("circular", "c"));
         Converter converter = decoder();
 
-        assertThatThrownBy(() -> converter.decode("t", framed(1, "")))
+        assertThatThrownBy(() -> converter.decode("t", framed(1, ""), new DecodeBudget()))
                 .isInstanceOf(isBadData ? InvalidDataException.class : IOException.class);
 
         responses.put("GET /schemas/ids/1", referring("repaired"));
-        assertThat(converter.decode("t", framed(1, ""))).isEqualTo("repaired");
+        assertThat(converter.decode("t", framed(1, ""), new DecodeBudget())).isEqualTo("repaired");
     }
 
     @Test
     void rejectsUnframedDataWithoutRequest() {
         Converter converter = decoder();
         for (byte[] data : List.of(new byte[4], "plain".getBytes(UTF_8), framed(-1, ""))) {
-            assertThatThrownBy(() -> converter.decode("t", data))
+            assertThatThrownBy(() -> converter.decode("t", data, new DecodeBudget()))
                     .isInstanceOf(InvalidDataException.class);
         }
         assertThat(requests).isEmpty();
@@ -308,7 +309,7 @@ class RegistryConverterTest {
         server.start();
         responses.put("GET /schemas/ids/1", referring("s"));
         registry.put("url", List.of(stopped, "https://localhost:" + server.getAddress().getPort()));
-        assertThatThrownBy(() -> decoder().decode("t", framed(1, "")))
+        assertThatThrownBy(() -> decoder().decode("t", framed(1, ""), new DecodeBudget()))
                 .isInstanceOf(IOException.class);
 
         registry.put("token", "abc");
@@ -316,7 +317,7 @@ class RegistryConverterTest {
         registry.put("tls_certificate_file", identity.certificate().toString());
         registry.put("tls_key_file", identity.key().toString());
 
-        assertThat(decoder().decode("t", framed(1, ""))).isEqualTo("s");
+        assertThat(decoder().decode("t", framed(1, ""), new DecodeBudget())).isEqualTo("s");
         assertThat(authorization).isEqualTo("Bearer abc");
     }
 }

@@ -7,6 +7,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.expression.EvaluationException;
@@ -18,6 +19,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -197,22 +199,35 @@ public final class InboundConverter {
     }
 
     /** Converts a record, or returns {@code null} if the filter or loop detection discards it. */
-    public @Nullable Request convert(BridgeRecord record) throws ConversionException {
+    public @Nullable Request convert(BridgeRecord record, ConversionMemory memory)
+            throws ConversionException {
+        try {
+            return decode(record, memory);
+        } catch (ConversionException e) {
+            memory.throwIfRefused();
+            throw e;
+        }
+    }
+
+    private @Nullable Request decode(BridgeRecord record, ConversionMemory memory)
+            throws ConversionException {
+        DecodeBudget budget = memory.newBudget();
         if (context.loopDetector().isLoop(record)) {
-            Request restore = restoreRequest(record);
+            Request restore = restoreRequest(record, budget);
             if (restore != null) {
                 return restore;
             }
+            memory.throwIfRefused();
             context.stats().looped.increment();
             return null;
         }
         try {
-            Map<String, Object> scope = Map.of(RECORD, templateFields(record));
-            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope))) {
+            Map<String, Object> scope = Map.of(RECORD, templateFields(record, budget));
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
                 context.stats().filtered.increment();
                 return null;
             }
-            return toRequest(record, scope);
+            return toRequest(record, scope, budget);
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
         } catch (ConnectorException e) {
@@ -229,16 +244,16 @@ public final class InboundConverter {
      *
      * @return {@code null} if the mapping would not retain the message
      */
-    private @Nullable Request restoreRequest(BridgeRecord record) {
+    private @Nullable Request restoreRequest(BridgeRecord record, DecodeBudget budget) {
         if (!mirrorsRetained || !Boolean.TRUE.equals(record.options().get(RETAIN))) {
             return null;
         }
         try {
-            Map<String, Object> scope = Map.of(RECORD, templateFields(record));
-            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope))) {
+            Map<String, Object> scope = Map.of(RECORD, templateFields(record, budget));
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
                 return null;
             }
-            Request request = toRequest(record, scope);
+            Request request = toRequest(record, scope, budget);
             return Boolean.TRUE.equals(request.options().get(RETAIN))
                     ? new Request(
                             false,
@@ -254,16 +269,18 @@ public final class InboundConverter {
         }
     }
 
-    private Request toRequest(BridgeRecord record, Map<String, Object> scope)
+    private Request toRequest(BridgeRecord record, Map<String, Object> scope, DecodeBudget budget)
             throws ConversionException {
         Uri uri =
                 target == null
                         ? context.templates().topicToUri().apply(record.topic())
-                        : Uri.of(PayloadEncoding.Text.stringify(target.evaluate(scope)));
+                        : Uri.of(
+                                PayloadEncoding.Text.stringify(
+                                        OutboundConverter.evaluateOutput(target, scope, budget)));
         if (uri.isReserved() && !isConstantProcedure) {
             throw new ConversionException("the target URI '" + uri + "' is reserved");
         }
-        Map<String, Object> requestOptions = JsonValues.toMap(options.evaluate(scope));
+        Map<String, Object> requestOptions = JsonValues.toMap(options.evaluate(scope, budget));
         if (!requestOptions.containsKey(TraceHeaders.PARENT_OPTION)) {
             requestOptions.putAll(
                     TraceHeaders.toOptions(
@@ -281,17 +298,17 @@ public final class InboundConverter {
         if (isClear) {
             requestOptions.put(RETAINED_CLEAR, true);
         }
-        return new Request(isCall, uri, Dict.of(requestOptions), toPayload(scope, isClear));
+        return new Request(isCall, uri, Dict.of(requestOptions), toPayload(scope, isClear, budget));
     }
 
     /** A clear must take effect even if the templates read fields of its null value. */
-    private Payload toPayload(Map<String, Object> scope, boolean isClear)
+    private Payload toPayload(Map<String, Object> scope, boolean isClear, DecodeBudget budget)
             throws ConversionException {
         try {
-            if (!(args.evaluate(scope) instanceof List<?> positional)) {
+            if (!(args.evaluate(scope, budget) instanceof List<?> positional)) {
                 throw new ConversionException("/action/args: the value is not an array");
             }
-            return Payload.of(toList(positional), JsonValues.toMap(kwargs.evaluate(scope)));
+            return Payload.of(toList(positional), JsonValues.toMap(kwargs.evaluate(scope, budget)));
         } catch (EvaluationException | ConversionException e) {
             if (isClear) {
                 return Payload.EMPTY;
@@ -301,20 +318,25 @@ public final class InboundConverter {
     }
 
     /** Returns the value of the {@code record} template variable. */
-    private Map<String, Object> templateFields(BridgeRecord record) throws ConversionException {
+    private Map<String, Object> templateFields(BridgeRecord record, DecodeBudget budget)
+            throws ConversionException {
         var fields = LinkedHashMap.<String, Object>newLinkedHashMap(8);
         fields.put("id", record.id());
         fields.put("topic", record.topic());
         put(
                 fields,
                 "key",
-                record.key() == null ? null : keyEncoding.read(record.topic(), record.key()));
+                record.key() == null
+                        ? null
+                        : keyEncoding.read(record.topic(), record.key(), budget));
         fields.put("headers", RecordFields.toMap(record.headers()));
         fields.put("header_list", RecordFields.toList(record.headers()));
         put(
                 fields,
                 "value",
-                record.payload() == null ? null : encoding.read(record.topic(), record.payload()));
+                record.payload() == null
+                        ? null
+                        : encoding.read(record.topic(), record.payload(), budget));
         fields.put("timestamp", record.timestamp());
         fields.put("details", record.options().asMap());
         return fields;

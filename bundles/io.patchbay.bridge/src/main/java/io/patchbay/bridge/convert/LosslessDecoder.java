@@ -2,6 +2,7 @@ package io.patchbay.bridge.convert;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
@@ -39,9 +40,15 @@ final class LosslessDecoder {
     private final byte[] data;
     private final boolean isJson;
     private final boolean keepsBase64Text;
-    private final DecodeBudget budget = new DecodeBudget();
+    private final DecodeBudget budget;
 
-    private LosslessDecoder(Format format, ValueReader reader, byte[] data, boolean isFromBroker) {
+    private LosslessDecoder(
+            Format format,
+            ValueReader reader,
+            byte[] data,
+            boolean isFromBroker,
+            DecodeBudget budget) {
+        this.budget = budget;
         this.reader = reader;
         this.data = data;
         this.isJson = format.name().equals("json");
@@ -49,28 +56,32 @@ final class LosslessDecoder {
     }
 
     /** Decodes the document of a broker record with a reader of the given format. */
-    static @Nullable Object decode(Format format, ValueReader reader, byte[] document) {
+    static @Nullable Object decode(
+            Format format, ValueReader reader, byte[] document, DecodeBudget budget) {
+        budget.reserveAhead(document.length);
         reader.reset(document, 0, document.length);
-        Object value = new LosslessDecoder(format, reader, document, true).read();
+        Object value = new LosslessDecoder(format, reader, document, true, budget).read();
         reader.end();
         return value;
     }
 
     /**
-     * Like {@link Payload#decoded}.
+     * Like {@link Payload#decode}.
      *
      * @param readers returns a reader for the payload's format
      */
-    static Payload decode(Payload payload, Function<Format, ValueReader> readers) {
+    static DecodedPayload decode(
+            Payload payload, DecodeBudget budget, Function<Format, ValueReader> readers) {
         Format format = payload.format();
         if (format == null) {
-            return payload;
+            return payload.values();
         }
+        budget.reserveAhead(payload.length());
         ValueReader reader = readers.apply(format);
         reader.resetToTail(payload.bytes(), payload.offset(), payload.length(), payload.count());
-        var decoder = new LosslessDecoder(format, reader, payload.bytes(), false);
+        var decoder = new LosslessDecoder(format, reader, payload.bytes(), false, budget);
         List<Object> args = reader.hasNext() ? decoder.readList() : List.of();
-        return Payload.of(args, reader.hasNext() ? decoder.readMap() : Map.of());
+        return new DecodedPayload(args, reader.hasNext() ? decoder.readMap() : Map.of());
     }
 
     private @Nullable Object read() {

@@ -7,17 +7,20 @@ import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
+import io.patchbay.json.Json;
 import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -163,24 +166,37 @@ public final class OutboundConverter {
 
     /** Converts an event, or returns {@code null} if the filter or loop detection discards it. */
     public @Nullable BridgeRecord convert(String id, QueuedEvent event) throws ConversionException {
+        var memory = ConversionMemory.outbound();
+        try (memory) {
+            return convert(id, event, memory.newBudget(), memory.newOutputBudget());
+        } catch (ConversionException e) {
+            memory.throwIfRefused();
+            throw e;
+        }
+    }
+
+    private @Nullable BridgeRecord convert(
+            String id, QueuedEvent event, DecodeBudget budget, DecodeBudget output)
+            throws ConversionException {
         try {
-            Map<String, Object> scope = Map.of(EVENT, templateFields(event));
-            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope))) {
+            Map<String, Object> scope = Map.of(EVENT, templateFields(event, budget));
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
                 context.stats().filtered.increment();
                 return null;
             }
-            String targetTopic = targetTopic(event, scope);
+            String targetTopic = targetTopic(event, scope, output);
             if (context.loopDetector().isLoop(event.details(), targetTopic)) {
                 context.stats().looped.increment();
                 return null;
             }
-            Object keyValue = key.evaluate(scope);
-            List<RecordHeader> headerValues = RecordFields.toHeaders(headers.evaluate(scope));
+            Object keyValue = evaluateOutput(key, scope, output);
+            List<RecordHeader> headerValues =
+                    RecordFields.toHeaders(evaluateOutput(headers, scope, output));
             boolean isClear =
                     writesTombstones
                             && Boolean.TRUE.equals(
                                     event.details().get(InboundConverter.RETAINED_CLEAR));
-            Object content = isClear ? null : value.evaluate(scope);
+            Object content = isClear ? null : evaluateOutput(value, scope, output);
             boolean isTombstone = content == null && writesTombstones;
             return new BridgeRecord(
                     id,
@@ -191,7 +207,7 @@ public final class OutboundConverter {
                     isTombstone ? null : encoding.write(targetTopic, content),
                     isTombstone ? null : encoding.contentType(),
                     event.timestamp(),
-                    toDict(dynamicOptions.evaluate(scope)));
+                    toDict(evaluateOutput(dynamicOptions, scope, output)));
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
         } catch (ConnectorException e) {
@@ -202,16 +218,16 @@ public final class OutboundConverter {
         }
     }
 
-    private String targetTopic(QueuedEvent event, Map<String, Object> scope)
+    private String targetTopic(QueuedEvent event, Map<String, Object> scope, DecodeBudget output)
             throws ConversionException {
         if (topic == null) {
             return context.templates().uriToTopic().apply(Uri.of(event.topic()));
         }
         if (!context.templates().hasUrlTopics()) {
-            return PayloadEncoding.Text.stringify(topic.evaluate(scope));
+            return PayloadEncoding.Text.stringify(evaluateOutput(topic, scope, output));
         }
         UrlBuilder url = UrlBuilder.RELATIVE;
-        for (Template.Part part : topic.evaluateParts(scope)) {
+        for (Template.Part part : topic.evaluateParts(scope, output)) {
             try {
                 url = part.isLiteral() ? url.append(part.text()) : url.value(part.text());
             } catch (IllegalArgumentException e) {
@@ -221,18 +237,26 @@ public final class OutboundConverter {
         return url.toString();
     }
 
+    /** Evaluates a template, and charges for encoding the result. */
+    static @Nullable Object evaluateOutput(
+            Template template, Map<String, ?> scope, DecodeBudget budget) {
+        Object result = template.evaluate(scope, budget);
+        Json.chargeOutput(result, budget);
+        return result;
+    }
+
     private static Dict toDict(@Nullable Object options) {
         return options instanceof Map<?, ?> map && !map.isEmpty() ? Dict.copyOf(map) : Dict.EMPTY;
     }
 
     /** Returns the value of the {@code event} template variable. */
-    private Map<String, Object> templateFields(QueuedEvent event) {
+    private Map<String, Object> templateFields(QueuedEvent event, DecodeBudget budget) {
         var fields = LinkedHashMap.<String, Object>newLinkedHashMap(7);
         fields.put("realm", realm);
         fields.put("topic", event.topic());
         fields.put("publication_id", event.publication());
         fields.put("details", event.details().asMap());
-        Payload payload = LosslessDecoder.decode(event.payload(), this::reader);
+        DecodedPayload payload = LosslessDecoder.decode(event.payload(), budget, this::reader);
         fields.put("args", payload.args());
         fields.put("kwargs", payload.kwargs());
         fields.put("ingestion_timestamp", event.timestamp());

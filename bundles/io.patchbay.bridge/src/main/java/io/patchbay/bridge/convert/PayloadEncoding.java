@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.json.Json;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.Utf8;
 import io.patchbay.wamp.format.ValueReader;
@@ -34,7 +35,8 @@ public interface PayloadEncoding {
      *
      * @throws RuntimeException if the payload of a built-in encoding is malformed
      */
-    @Nullable Object read(String topic, byte[] bytes) throws ConversionException;
+    @Nullable Object read(String topic, byte[] bytes, DecodeBudget budget)
+            throws ConversionException;
 
     /**
      * Returns the built-in encoding with the given name.
@@ -113,13 +115,15 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public @Nullable Object read(String topic, byte[] bytes) {
+        public @Nullable Object read(String topic, byte[] bytes, DecodeBudget budget) {
             if (bytes.length == 0) {
                 return null; // an empty payload is a tombstone
             }
-            Object value = LosslessDecoder.decode(format, reader, bytes);
-            reader.reset(new byte[0], 0, 0); // releases the record
-            return value;
+            try {
+                return LosslessDecoder.decode(format, reader, bytes, budget);
+            } finally {
+                reader.reset(new byte[0], 0, 0); // releases the record
+            }
         }
     }
 
@@ -150,7 +154,8 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public Object read(String topic, byte[] bytes) {
+        public Object read(String topic, byte[] bytes, DecodeBudget budget) {
+            budget.charge(2L * bytes.length);
             try {
                 return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             } catch (CharacterCodingException e) {
@@ -172,7 +177,8 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public @Nullable Object read(String topic, byte[] bytes) {
+        public @Nullable Object read(String topic, byte[] bytes, DecodeBudget budget) {
+            budget.charge(2L * bytes.length);
             return RecordFields.toValue(bytes);
         }
     }
@@ -197,7 +203,7 @@ public interface PayloadEncoding {
         }
 
         @Override
-        public Object read(String topic, byte[] bytes) {
+        public Object read(String topic, byte[] bytes, DecodeBudget budget) {
             return bytes;
         }
     }

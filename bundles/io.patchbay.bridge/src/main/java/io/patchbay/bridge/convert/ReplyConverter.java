@@ -3,15 +3,21 @@ package io.patchbay.bridge.convert;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.session.WampException;
+import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
 import io.patchbay.json.Json;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
@@ -93,29 +99,37 @@ public final class ReplyConverter {
         }
     }
 
-    /** Creates the reply for a result. May block, as the encoding may. */
+    /**
+     * Creates the reply for a result. May block, as the encoding may.
+     *
+     * @throws ConnectorException if memory is short
+     */
     public BridgeRecord result(String topic, Payload result, PayloadEncoding encoding)
             throws ConversionException {
-        try {
-            byte[] payload = encoding.write(topic, valueOf(result));
+        var memory = ConversionMemory.outbound();
+        try (memory) {
+            Object content = valueOf(result, memory.newBudget());
+            Json.chargeOutput(content, memory.newOutputBudget());
+            byte[] payload = encoding.write(topic, content);
             return reply(topic, List.of(), payload, encoding.contentType());
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
         } catch (RuntimeException e) {
+            memory.throwIfRefused();
             throw new ConversionException(
                     "failed to encode the result: " + ErrorMessages.describe(e));
         }
     }
 
-    private @Nullable Object valueOf(Payload result) {
-        Payload decoded = LosslessDecoder.decode(result, Format::newReader);
+    private @Nullable Object valueOf(Payload result, DecodeBudget budget) {
+        DecodedPayload decoded = LosslessDecoder.decode(result, budget, Format::newReader);
         List<Object> args = decoded.args();
         Map<String, Object> kwargs = decoded.kwargs();
         var fields = new LinkedHashMap<String, Object>();
         fields.put("args", args);
         fields.put("kwargs", kwargs);
         if (value != null) {
-            return value.evaluate(Map.of("result", fields));
+            return value.evaluate(Map.of("result", fields), budget);
         }
         if (args.size() > 1 || !kwargs.isEmpty()) {
             return fields;
@@ -130,6 +144,8 @@ public final class ReplyConverter {
         byte[] payload;
         try {
             payload = errorJson(error, details);
+        } catch (DecodeLimitException e) {
+            payload = errorJson(error, WampException.of(e).payload());
         } catch (RuntimeException e) {
             payload = errorJson(error, Payload.of("the arguments of the error are not valid JSON"));
         }
@@ -143,10 +159,13 @@ public final class ReplyConverter {
     private static byte[] errorJson(Uri error, Payload details) {
         var json = new LinkedHashMap<String, Object>();
         json.put("error", error.toString());
-        Payload decoded = LosslessDecoder.decode(details, Format::newReader);
-        json.put("args", decoded.args());
-        json.put("kwargs", decoded.kwargs());
-        return Json.write(json);
+        try (var memory = ConversionMemory.outbound()) {
+            DecodedPayload decoded =
+                    LosslessDecoder.decode(details, memory.newBudget(), Format::newReader);
+            json.put("args", decoded.args());
+            json.put("kwargs", decoded.kwargs());
+            return Json.write(json, memory.newOutputBudget());
+        }
     }
 
     private static BridgeRecord reply(

@@ -22,6 +22,7 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -350,7 +351,8 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     }
 
     @Override
-    public Map<String, Object> describe(DeadLetter deadLetter) {
+    public Map<String, Object> describe(DeadLetter deadLetter, DecodeBudget budget) {
+        budget.charge(deadLetter.content().length);
         try {
             return BridgeRecordCodec.toMap(deadLetter.content());
         } catch (IOException e) {

@@ -11,6 +11,7 @@ import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.outbound.KeyedSendQueue;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
@@ -361,10 +362,20 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             giveBack(pending, stopped()); // a replay that has timed out
             return true;
         }
+        try (var memory = ConversionMemory.inbound()) {
+            return convertAndSend(queue, pending, session, memory);
+        }
+    }
+
+    private boolean convertAndSend(
+            KeyedQueue queue,
+            PendingRecord pending,
+            LocalSession session,
+            ConversionMemory memory) {
         InboundConverter.Request request;
         try {
             synchronized (converter) {
-                request = converter.convert(pending.record);
+                request = converter.convert(pending.record, memory);
             }
         } catch (ConversionException | StackOverflowError e) {
             deadLetter(pending, Objects.toString(e.getMessage(), TOO_DEEP));
@@ -378,7 +389,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         } else if (isTooDeep(request.payload())) {
             deadLetter(pending, TOO_DEEP);
         } else if (mayPublish()) {
-            send(queue, pending, request, session);
+            memory.keepOverdraftUntil(send(queue, pending, request, session));
         } else {
             return false; // the publisher was closed during a slow conversion
         }
@@ -389,7 +400,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     static boolean isTooDeep(Payload payload) {
         int maxDepth = ValueReader.MAX_DEPTH - 1;
         return payload.format() == null
-                && (isDeeper(payload.args(), maxDepth) || isDeeper(payload.kwargs(), maxDepth));
+                && (isDeeper(payload.values().args(), maxDepth)
+                        || isDeeper(payload.values().kwargs(), maxDepth));
     }
 
     private static boolean isDeeper(@Nullable Object value, int maxDepth) {
@@ -405,7 +417,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         return maxDepth == 0;
     }
 
-    private void send(
+    private CompletionStage<?> send(
             KeyedQueue queue,
             PendingRecord pending,
             InboundConverter.Request request,
@@ -413,7 +425,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (inFlight.isEmpty()) {
             lastResultNanos = System.nanoTime();
         }
-        pending.requestBytes = request.payload().heapSize();
+        pending.requestBytes = request.payload().heapSize() + request.options().heapSize();
         requestMemory.add(pending.requestBytes);
         inFlight.add(pending);
         queue.inFlight++;
@@ -426,7 +438,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                                 request.target(),
                                 request.options(),
                                 request.payload());
-        result.whenComplete((ignored, failure) -> onResult(queue, pending, failure));
+        return result.whenComplete((ignored, failure) -> onResult(queue, pending, failure));
     }
 
     /** Hands a result to the thread. Runs before the session routes the next publication. */

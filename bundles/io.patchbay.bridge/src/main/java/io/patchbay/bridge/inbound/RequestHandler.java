@@ -11,6 +11,8 @@ import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.ReplyConverter;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.support.concurrent.InFlightCounter;
@@ -18,7 +20,6 @@ import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -143,8 +144,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         pending.add(exchange);
         charge(
                 exchange,
-                BufferAccount.sizeOf(exchange.record)
-                        + DecodeBudget.sizeOf(exchange.record.options().asMap()));
+                BufferAccount.sizeOf(exchange.record) + exchange.record.options().heapSize());
         return true;
     }
 
@@ -198,10 +198,19 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
             if (session.isEmpty()) {
                 return drop(stats.droppedExpired, "the realm was not available within the timeout");
             }
+            try (var conversion = ConversionMemory.inbound()) {
+                CompletionStage<Void> answered = convertAndCall(session.get(), conversion);
+                conversion.keepOverdraftUntil(answered);
+                return answered;
+            }
+        }
+
+        private CompletionStage<Void> convertAndCall(
+                LocalSession session, ConversionMemory conversion) {
             InboundConverter.Request request;
             try {
                 synchronized (converter) {
-                    request = converter.convert(record);
+                    request = converter.convert(record, conversion);
                 }
             } catch (ConversionException | StackOverflowError e) {
                 return reject(Objects.toString(e.getMessage(), InboundPublisher.TOO_DEEP));
@@ -215,7 +224,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
             }
             return InboundPublisher.isTooDeep(request.payload())
                     ? reject(InboundPublisher.TOO_DEEP)
-                    : call(session.get(), request);
+                    : call(session, request);
         }
 
         private CompletionStage<Void> reject(String cause) {
@@ -239,7 +248,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         }
 
         private CompletionStage<Void> call(LocalSession session, InboundConverter.Request request) {
-            charge(this, request.payload().heapSize());
+            charge(this, request.payload().heapSize() + request.options().heapSize());
             count(stats.delivered);
             LocalSession.Call call =
                     session.startCall(
@@ -300,6 +309,8 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
                 synchronized (converter) {
                     reply = replies.result(responder.replyTopic(), result, converter.encoding());
                 }
+            } catch (ConnectorException e) {
+                return sendError(WampError.UNAVAILABLE, Payload.of(ErrorMessages.describe(e)));
             } catch (ConversionException | StackOverflowError | LinkageError e) {
                 stats.recordError("failed to convert a result: " + ErrorMessages.describe(e));
                 return sendError(RUNTIME_ERROR, Payload.of("the result cannot be encoded"));

@@ -8,6 +8,7 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -168,7 +169,14 @@ final class DeadLetterForwarder implements AutoCloseable {
     }
 
     private CompletionStage<SendResult> send(SupervisedSink sink, DeadLetter deadLetter) {
-        BridgeRecord original = mapping.toRecord(deadLetter);
+        BridgeRecord original;
+        try {
+            original = mapping.toRecord(deadLetter);
+        } catch (DecodeLimitException e) {
+            String cause = String.valueOf(e.getMessage());
+            return CompletableFuture.completedStage(
+                    e.isTemporary() ? SendResult.retry(cause) : SendResult.rejected(cause));
+        }
         if (original.topic().equals(topic)) {
             // The mapping consumes its own dead-letter topic, so forwarding would never end.
             return CompletableFuture.completedStage(

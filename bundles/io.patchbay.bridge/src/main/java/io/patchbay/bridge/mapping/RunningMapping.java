@@ -14,6 +14,8 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.retry.Backoff;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -317,8 +319,12 @@ public abstract class RunningMapping implements AutoCloseable {
     /** Resubmits dead letters for delivery and returns how many were replayed. */
     public abstract int replay(Collection<Long> ids) throws IOException;
 
-    /** Returns a human-readable view of a dead letter's content. */
-    public abstract Map<String, Object> describe(DeadLetter deadLetter);
+    /**
+     * Returns a human-readable view of a dead letter's content.
+     *
+     * @throws DecodeLimitException if the budget is exceeded
+     */
+    public abstract Map<String, Object> describe(DeadLetter deadLetter, DecodeBudget budget);
 
     /** Returns the content of a dead letter as a record for the dead-letter topic. */
     protected abstract BridgeRecord toRecord(DeadLetter deadLetter);

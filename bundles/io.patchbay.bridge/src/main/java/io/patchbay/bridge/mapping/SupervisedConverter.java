@@ -14,6 +14,8 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -192,8 +194,9 @@ final class SupervisedConverter implements PayloadEncoding, AutoCloseable {
     }
 
     @Override
-    public @Nullable Object read(String topic, byte[] bytes) throws ConversionException {
-        return convert("decode", converter -> converter.decode(topic, bytes));
+    public @Nullable Object read(String topic, byte[] bytes, DecodeBudget budget)
+            throws ConversionException {
+        return convert("decode", converter -> converter.decode(topic, bytes, budget));
     }
 
     private @Nullable Object convert(String method, Conversion conversion)
@@ -232,7 +235,7 @@ final class SupervisedConverter implements PayloadEncoding, AutoCloseable {
             }
             try {
                 return new Outcome(conversion.apply(converter), null);
-            } catch (InvalidDataException e) {
+            } catch (InvalidDataException | DecodeLimitException e) {
                 return new Outcome(null, String.valueOf(e.getMessage()));
             } catch (UncheckedIOException e) {
                 throw e.getCause();

@@ -18,11 +18,15 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.json.Json;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -359,7 +363,7 @@ public final class OutboundMapping extends RunningMapping {
     }
 
     @Override
-    public Map<String, Object> describe(DeadLetter deadLetter) {
+    public Map<String, Object> describe(DeadLetter deadLetter, DecodeBudget budget) {
         var view = new LinkedHashMap<String, Object>();
         try {
             var codec = new QueuedEventCodec(context.formats());
@@ -367,9 +371,15 @@ public final class OutboundMapping extends RunningMapping {
             view.put("topic", event.topic());
             view.put("publication_id", event.publication());
             view.put("timestamp", event.timestamp());
-            view.put("args", event.payload().args());
-            view.put("kwargs", event.payload().kwargs());
+            DecodedPayload payload = event.payload().decode(budget);
+            view.put("args", payload.args());
+            view.put("kwargs", payload.kwargs());
+        } catch (DecodeLimitException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
+            if (e.getCause() instanceof DecodeLimitException refusal) {
+                throw refusal;
+            }
             view.put("unreadable", e.toString());
         }
         return view;
@@ -377,7 +387,10 @@ public final class OutboundMapping extends RunningMapping {
 
     @Override
     protected BridgeRecord toRecord(DeadLetter deadLetter) {
-        byte[] json = Json.write(describe(deadLetter));
+        byte[] json;
+        try (var memory = ConversionMemory.outbound()) {
+            json = Json.write(describe(deadLetter, memory.newBudget()), memory.newOutputBudget());
+        }
         return new BridgeRecord(
                 "", "", null, List.of(), json, "application/json", deadLetter.time(), Dict.EMPTY);
     }

@@ -2,7 +2,6 @@ package io.patchbay.bridge.queue;
 
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +28,7 @@ public record QueuedEvent(
 
     /** Returns the estimated heap size in bytes. */
     public long memoryBytes() {
-        return OVERHEAD_BYTES
-                + topic.length()
-                + (details.isEmpty() ? 0 : DecodeBudget.sizeOf(details.asMap()))
-                + payload.heapSize();
+        return OVERHEAD_BYTES + topic.length() + details.heapSize() + payload.heapSize();
     }
 
     /** Returns a copy with the current time and no ID, as if newly published. */

@@ -3,11 +3,13 @@ package io.patchbay.bridge.queue;
 import static io.patchbay.support.binary.LengthPrefixed.readString;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.support.journal.ValueCodec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,20 +51,23 @@ public final class QueuedEventCodec {
     /**
      * Decodes an event, or returns empty if the record is malformed.
      *
-     * @throws IOException if the payload's serializer is currently unavailable
+     * @throws IOException if the payload's serializer is currently unavailable, or memory is short
      */
     public Optional<QueuedEvent> read(byte[] record) throws IOException {
         var buffer = ByteBuffer.wrap(record);
-        try {
+        try (var memory = ConversionMemory.outbound()) {
+            // The event was admitted when it was queued, so a limit could only lose it.
+            DecodeBudget budget = memory.newBudget(Long.MAX_VALUE);
+            budget.reserveAhead(record.length);
             long timestamp = buffer.getLong();
             long publication = buffer.getLong();
             String topic = readString(buffer);
-            Dict details = ValueCodec.readDict(buffer, new DecodeBudget());
+            Dict details = ValueCodec.readDict(buffer, budget);
             String id = details.isEmpty() ? null : details.string(ID_DETAIL);
             Dict others = id == null ? details : details.without(ID_DETAIL);
-            Payload payload = ValueCodec.readPayload(buffer, formats::require, new DecodeBudget());
+            Payload payload = ValueCodec.readPayload(buffer, formats::require, budget);
             return Optional.of(new QueuedEvent(id, topic, publication, timestamp, others, payload));
-        } catch (SerializerUnavailableException e) {
+        } catch (SerializerUnavailableException | DecodeLimitException e) {
             throw new IOException(e.getMessage(), e);
         } catch (RuntimeException e) {
             LOG.error(

@@ -2,7 +2,7 @@ package io.patchbay.bridge.support;
 
 import org.jspecify.annotations.Nullable;
 
-/** A connector hung or failed unexpectedly. The message names its bundle. */
+/** A connector hung or failed unexpectedly, or memory is short. No record is at fault. */
 public final class ConnectorException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -2,12 +2,17 @@ package io.patchbay.bridge.support;
 
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 
 /** Formats exceptions for logs and status output. */
 public final class ErrorMessages {
+    private static final int MAX_PAYLOAD_BYTES = 4096;
+
     private ErrorMessages() {}
 
     /** Removes the wrapper exceptions added by completion stages. */
@@ -19,7 +24,7 @@ public final class ErrorMessages {
     public static String describe(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof WampException wampException) {
-            return wampException.error() + " " + wampException.payload().args();
+            return wampException.error() + " " + arguments(wampException.payload());
         }
         String name = cause.getClass().getSimpleName();
         String message = cause.getMessage();
@@ -31,5 +36,15 @@ public final class ErrorMessages {
                         || cause instanceof ConnectorException
                 ? message
                 : name + ": " + message;
+    }
+
+    private static List<Object> arguments(Payload payload) {
+        try (var memory = ConversionMemory.outbound()) {
+            return payload.length() > MAX_PAYLOAD_BYTES
+                    ? List.of()
+                    : payload.decode(memory.newBudget()).args();
+        } catch (DecodeLimitException e) {
+            return List.of();
+        }
     }
 }

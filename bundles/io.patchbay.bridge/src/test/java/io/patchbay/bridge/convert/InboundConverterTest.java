@@ -8,9 +8,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.serializer.json.JsonSerializer;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -25,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 class InboundConverterTest {
     private static InboundConverter converter(Map<String, Object> action)
@@ -67,7 +72,7 @@ class InboundConverterTest {
                                 "procedure", "{{record.topic}}"));
 
         for (InboundConverter converter : new InboundConverter[] {publishing, calling}) {
-            assertThatThrownBy(() -> converter.convert(record(topic, "{}")))
+            assertThatThrownBy(() -> convert(converter, record(topic, "{}")))
                     .isInstanceOf(ConversionException.class)
                     .hasMessage("the target URI '" + topic + "' is reserved");
         }
@@ -78,8 +83,8 @@ class InboundConverterTest {
         InboundConverter converter =
                 converter(Map.of("realm", "realm1", "args", "{{record.value}}"));
 
-        assertThat(converter.convert(record("a", "[1, 2]")).payload().args()).hasSize(2);
-        assertThatThrownBy(() -> converter.convert(record("a", "{}")))
+        assertThat(convert(converter, record("a", "[1, 2]")).payload().args()).hasSize(2);
+        assertThatThrownBy(() -> convert(converter, record("a", "{}")))
                 .isInstanceOf(ConversionException.class)
                 .hasMessageContaining("/action/args");
         assertThatThrownBy(() -> converter(Map.of("realm", "realm1", "args", "text")))
@@ -95,7 +100,7 @@ class InboundConverterTest {
                                 "realm", "realm1",
                                 "procedure", "bondy.user.add"));
 
-        assertThat(converter.convert(record("users", "{}")).target())
+        assertThat(convert(converter, record("users", "{}")).target())
                 .isEqualTo(Uri.of("bondy.user.add"));
     }
 
@@ -112,11 +117,11 @@ class InboundConverterTest {
                                 Map.of("retain", true)));
         var tombstone = new BridgeRecord("1", "a", null, List.of(), null, null, 0, Dict.EMPTY);
 
-        assertThat(converter.convert(tombstone).options().asMap())
+        assertThat(convert(converter, tombstone).options().asMap())
                 .containsEntry("_retained_clear", true);
-        assertThat(converter.convert(record("a", "{\"celsius\": 1}")).options().asMap())
+        assertThat(convert(converter, record("a", "{\"celsius\": 1}")).options().asMap())
                 .doesNotContainKey("_retained_clear");
-        assertThatThrownBy(() -> converter.convert(record("a", "null")))
+        assertThatThrownBy(() -> convert(converter, record("a", "null")))
                 .isInstanceOf(ConversionException.class);
     }
 
@@ -151,7 +156,7 @@ class InboundConverterTest {
     void decodesEmptyPayloadAsNull() throws Exception {
         InboundConverter converter = converter(Map.of("type", "wamp_publish", "realm", "realm1"));
 
-        assertThat(converter.convert(record("com.example", "")).payload().args())
+        assertThat(convert(converter, record("com.example", "")).payload().args())
                 .isEqualTo(Collections.singletonList(null));
     }
 
@@ -169,7 +174,7 @@ class InboundConverterTest {
     void rejectsJsonThatDecodingWouldChange(String json) throws Exception {
         InboundConverter converter = converter(Map.of("realm", "realm1"));
 
-        assertThatThrownBy(() -> converter.convert(record("a", json)))
+        assertThatThrownBy(() -> convert(converter, record("a", json)))
                 .isInstanceOf(ConversionException.class);
     }
 
@@ -180,7 +185,7 @@ class InboundConverterTest {
         String json =
                 "[0.1, 0e-999, 0.30000000000000004, 99999999999999.99 , 3e-324, \"\\ufffd\uFFFD\\\\ufffd\"]";
 
-        assertThat(converter.convert(record("a", json)).payload().args())
+        assertThat(convert(converter, record("a", json)).payload().args())
                 .containsExactly(
                         0.1,
                         0.0,
@@ -196,7 +201,7 @@ class InboundConverterTest {
         InboundConverter converter = converter(Map.of("realm", "realm1"));
         String json = "\"\\u0000" + rest + "\"";
 
-        Object value = converter.convert(record("a", json)).payload().args().getFirst();
+        Object value = convert(converter, record("a", json)).payload().args().getFirst();
 
         assertThat(converter.encoding().write("a", value)).asString(UTF_8).isEqualTo(json);
     }
@@ -205,7 +210,7 @@ class InboundConverterTest {
     void decodesJsonBinaryValue() throws Exception {
         InboundConverter converter = converter(Map.of("realm", "realm1"));
 
-        assertThat(converter.convert(record("a", "\"\\u0000QQ==\"")).payload().args())
+        assertThat(convert(converter, record("a", "\"\\u0000QQ==\"")).payload().args())
                 .containsExactly((Object) new byte[] {'A'});
     }
 
@@ -237,7 +242,7 @@ class InboundConverterTest {
         }
         for (Object timeout : List.of(0L, 5000, "{{record.value}}")) {
             InboundConverter converter = caller(Map.of("options", Map.of("timeout", timeout)));
-            assertThat(converter.convert(record("a", "1")).options().has("timeout")).isTrue();
+            assertThat(convert(converter, record("a", "1")).options().has("timeout")).isTrue();
         }
     }
 
@@ -251,5 +256,36 @@ class InboundConverterTest {
     private static Payload jsonPayload(String args) {
         byte[] bytes = (args + "]").getBytes(UTF_8); // includes the end of the message
         return Payload.encoded(new JsonSerializer(), bytes, 0, bytes.length, 1);
+    }
+
+    private static InboundConverter.Request convert(InboundConverter converter, BridgeRecord record)
+            throws ConversionException {
+        try (var memory = ConversionMemory.inbound()) {
+            return converter.convert(record, memory);
+        }
+    }
+
+    @Test
+    void convertsOneLargeRecordAtATimeWhileTheBudgetIsFull() throws Exception {
+        InboundConverter converter = converter(Map.of("realm", "realm1"));
+        BridgeRecord large = record("a", "[" + "[],".repeat(10_000) + "0]");
+        MemoryAccount buffers = NodeMemory.SHARED.bridges().openUnsheddable("test");
+        var published = new CompletableFuture<Void>();
+        try {
+            buffers.reserve(NodeMemory.SHARED.bridges().limit());
+            try (var memory = ConversionMemory.inbound()) {
+                assertThat(converter.convert(large, memory)).isNotNull();
+                memory.keepOverdraftUntil(published);
+            }
+
+            assertThatThrownBy(() -> convert(converter, large))
+                    .isInstanceOf(ConnectorException.class);
+            assertThat(convert(converter, record("a", "[" + "[],".repeat(100) + "0]"))).isNotNull();
+            published.complete(null);
+            assertThat(convert(converter, large)).isNotNull();
+        } finally {
+            published.complete(null);
+            buffers.close();
+        }
     }
 }

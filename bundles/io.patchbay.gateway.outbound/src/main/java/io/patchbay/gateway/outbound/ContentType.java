@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.UrlBuilder;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
@@ -56,22 +57,22 @@ record ContentType(String type, String charsetName) {
      * Returns the value of a JSON body, the characters of a text, and else the bytes. Malformed
      * JSON counts as text, and malformed text as bytes.
      */
-    @Nullable Object decode(byte[] body) {
+    @Nullable Object decode(byte[] body, DecodeBudget budget) {
         boolean isText = !charsetName.isEmpty() || TEXT.matcher(type).matches();
         if (!isText) {
             return body.length == 0 ? "" : body;
         }
         try {
             if (isJson() && body.length > 0 && charset().equals(UTF_8)) {
-                return Json.readUntrusted(body);
+                return Json.readUntrusted(body, budget);
             }
             Optional<String> text = decodeText(body);
             if (isJson() && body.length > 0 && text.isPresent()) {
-                return Json.readUntrusted(text.get().getBytes(UTF_8));
+                return Json.readUntrusted(text.get().getBytes(UTF_8), budget);
             }
             return text.isPresent() ? text.get() : body;
         } catch (InvalidJsonException e) {
-            return new ContentType("text/plain", charsetName).decode(body);
+            return new ContentType("text/plain", charsetName).decode(body, budget);
         } catch (IllegalArgumentException unknownCharset) {
             return body;
         }

@@ -26,6 +26,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -119,9 +120,7 @@ final class HttpServiceInvoker implements AutoCloseable {
                     "too many concurrent requests to the service");
         }
         try {
-            var request =
-                    new PendingRequest(procedure, details, new LinkedHashMap<>(payload.kwargs()));
-            request.reserveRequest();
+            PendingRequest request = prepare(procedure, details, payload);
             CompletableFuture<Payload> future = request.send().toCompletableFuture();
             future.whenComplete(
                     (done, failure) -> {
@@ -134,6 +133,38 @@ final class HttpServiceInvoker implements AutoCloseable {
             permits.release();
             throw e instanceof IllegalArgumentException invalid ? invalidArgument(invalid) : e;
         }
+    }
+
+    /** Encodes the request, so that the decoded arguments do not wait for the service. */
+    private PendingRequest prepare(Procedure procedure, Dict details, Payload payload) {
+        try (DecodeBudget budget =
+                NodeMemory.SHARED
+                        .realm(procedure.realm())
+                        .openDecodeBudget(procedure.uri(), DecodeBudget.DEFAULT_LIMIT_BYTES)) {
+            var arguments = new LinkedHashMap<>(payload.decode(budget).kwargs());
+            var request = new PendingRequest(procedure, details, arguments, budget);
+            request.reserveRequest();
+            return request;
+        } catch (DecodeLimitException e) {
+            throw WampException.of(e);
+        }
+    }
+
+    /** Charges headers or URL-encoded fields, which repeat the name for each item of a list. */
+    private static void chargeFields(@Nullable Object fields, DecodeBudget budget) {
+        if (fields instanceof Map<?, ?> map) {
+            map.forEach((name, value) -> chargeField(name, value, budget));
+        }
+    }
+
+    private static void chargeField(Object name, @Nullable Object value, DecodeBudget budget) {
+        long before = budget.usedBytes();
+        List<?> items = value instanceof List<?> list ? list : Collections.singletonList(value);
+        for (Object item : items) {
+            Json.chargeOutput(name, budget);
+            Json.chargeOutput(item, budget);
+        }
+        budget.charge(2 * (budget.usedBytes() - before)); // percent-encoding triples the length
     }
 
     /**
@@ -155,22 +186,34 @@ final class HttpServiceInvoker implements AutoCloseable {
         private boolean mayRefreshToken = true;
         private @Nullable Credential credential;
 
-        PendingRequest(Procedure procedure, Dict details, Map<String, Object> arguments) {
+        PendingRequest(
+                Procedure procedure,
+                Dict details,
+                Map<String, Object> arguments,
+                DecodeBudget budget) {
             this.procedure = procedure;
             this.details = details;
             method = procedure.method().name();
+            chargeFields(arguments.get(HEADERS), budget);
             headers = parseHeaders(details, arguments.remove(HEADERS));
             Object content = arguments.remove(BODY);
+            boolean areArgumentsBody = content == null && !METHODS_WITHOUT_BODY.contains(method);
+            arguments.forEach(
+                    (name, value) -> {
+                        if (!areArgumentsBody || procedure.path().contains(name)) {
+                            chargeField(name, value, budget);
+                        }
+                    });
             UrlBuilder path =
                     new ServicePathTemplate(procedure.path(), procedure.encodedSlashes())
                             .expand(baseUrl, arguments);
-            if (content == null && !METHODS_WITHOUT_BODY.contains(method)) {
+            if (areArgumentsBody) {
                 content = arguments;
                 url = path;
             } else {
                 url = path.parameters(arguments);
             }
-            body = content == null ? new byte[0] : encodeBody(content, headers);
+            body = content == null ? new byte[0] : encodeBody(content, headers, budget);
             memory =
                     NodeMemory.SHARED
                             .realm(procedure.realm())
@@ -312,10 +355,12 @@ final class HttpServiceInvoker implements AutoCloseable {
                 return response.body();
             }
             var type = ContentType.of(fields.getOrDefault(ContentType.HEADER, List.of()));
-            if (type.isJson()) {
-                reserve(Json.estimateStructureBytes(response.body()));
+            try {
+                return type.decode(
+                        response.body(), memory.openDecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES));
+            } catch (DecodeLimitException e) {
+                throw WampException.of(e);
             }
-            return type.decode(response.body());
         }
 
         /** Omits the request's URI, which may contain arguments and credentials. */
@@ -360,7 +405,7 @@ final class HttpServiceInvoker implements AutoCloseable {
     }
 
     /** Encodes a body for the caller's content type, or else sets the one that suits it. */
-    private static byte[] encodeBody(Object content, HeaderBuilder headers) {
+    private static byte[] encodeBody(Object content, HeaderBuilder headers, DecodeBudget budget) {
         if (headers.get(ContentType.HEADER).isEmpty()) {
             headers.set(
                     ContentType.HEADER,
@@ -370,7 +415,13 @@ final class HttpServiceInvoker implements AutoCloseable {
                         default -> ContentType.JSON;
                     });
         }
-        return ContentType.of(headers.get(ContentType.HEADER)).encode(content);
+        var type = ContentType.of(headers.get(ContentType.HEADER));
+        if (content instanceof Map && type.type().equals(ContentType.FORM)) {
+            chargeFields(content, budget);
+        } else if (!(content instanceof byte[])) {
+            Json.chargeOutput(content, budget);
+        }
+        return type.encode(content);
     }
 
     /** Returns the end-to-end headers. Only cookies cannot be joined (RFC 9110 section 5.3). */

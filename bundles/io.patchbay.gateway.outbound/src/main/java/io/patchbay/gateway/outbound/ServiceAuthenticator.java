@@ -178,7 +178,7 @@ final class ServiceAuthenticator implements AutoCloseable {
         }
         Object json;
         try {
-            json = Json.readUntrusted(response.body());
+            json = Json.readSmall(response.body());
         } catch (InvalidJsonException e) {
             throw unavailable("the response is not JSON");
         }

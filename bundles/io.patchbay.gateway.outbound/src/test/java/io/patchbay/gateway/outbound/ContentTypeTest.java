@@ -6,6 +6,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.patchbay.wamp.format.DecodeBudget;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -39,7 +41,8 @@ class ContentTypeTest {
     @ParameterizedTest
     @MethodSource("bodies")
     void decodesWithoutChangingData(String type, String octets, Object expected) {
-        assertThat(ContentType.of(List.of(type)).decode(bytes(octets))).isEqualTo(expected);
+        assertThat(ContentType.of(List.of(type)).decode(bytes(octets), new DecodeBudget()))
+                .isEqualTo(expected);
     }
 
     @Test

@@ -339,4 +339,15 @@ class HttpServiceInvokerTest {
                 .isEqualTo(WampError.INVALID_ARGUMENT);
         assertThat(requests).isEmpty();
     }
+
+    @Test
+    void refusesFieldsWhoseNameIsRepeatedTooOften() {
+        CallHandler procedure = procedure(Map.of());
+        Map<String, Object> fields = Map.of("n".repeat(1 << 20), Collections.nCopies(10_000, 1L));
+
+        assertThat(callExpectingFailure(procedure, fields).text()).contains("memory");
+        assertThat(callExpectingFailure(procedure, Map.of("_headers", fields)).text())
+                .contains("memory");
+        assertThat(requests).isEmpty();
+    }
 }

@@ -3,7 +3,6 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.rest.spec.ErrorStatusMapping;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
 import java.util.List;
@@ -16,6 +15,12 @@ import java.util.Optional;
  * @param status the status that the action chose, or else the one that the API maps the URI to
  */
 record ActionError(String uri, int status, String message) {
+    /** Limits the text of a callee, which is logged and grows when it is escaped. */
+    private static final int MAX_MESSAGE_LENGTH = 16 << 10;
+
+    ActionError {
+        message = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
+    }
 
     static ActionError of(ActionResult.Failed failed, ErrorStatusMapping statuses) {
         Map<String, Object> fields = failed.error();
@@ -29,9 +34,8 @@ record ActionError(String uri, int status, String message) {
 
     static ActionError of(WampException error, ErrorStatusMapping statuses) {
         String uri = error.error().toString();
-        Payload payload = error.payload();
-        Map<String, Object> fields = Map.of("args", payload.args(), "kwargs", payload.kwargs());
-        return new ActionError(uri, statuses.forError(uri), message(fields).orElse(uri));
+        String text = error.text();
+        return new ActionError(uri, statuses.forError(uri), text.isEmpty() ? uri : text);
     }
 
     private static Optional<String> message(Map<String, Object> fields) {

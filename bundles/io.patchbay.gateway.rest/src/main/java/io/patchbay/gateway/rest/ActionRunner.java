@@ -5,11 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.gateway.GatewayActionHandler;
+import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.support.log.LogFields;
 import io.patchbay.support.log.RateLimitedLog;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -58,7 +60,10 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
         CompletionStage<ActionResult> performed = handler().perform(request);
         return performed.whenComplete(
                 (result, failure) -> {
-                    if (!aborted.get()) {
+                    boolean isRefused =
+                            WampException.unwrap(failure) instanceof DecodeLimitException e
+                                    && e.isTemporary();
+                    if (!aborted.get() && !isRefused) {
                         breakers.recordResult(key, isUpstreamFailure(result));
                     }
                 });

@@ -9,6 +9,7 @@ import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.spec.Quarantine;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +115,7 @@ final class ApiSpecRepository {
         }
 
         static SpecRevision decode(byte[] bytes) throws InvalidJsonException {
-            var record = (Map<?, ?>) Json.readUntrusted(decompress(bytes));
+            var record = (Map<?, ?>) Json.read(decompress(bytes), DecodeBudget.DEFAULT_LIMIT_BYTES);
             if (record == null || !(record.get("spec") instanceof Map<?, ?> spec)) {
                 throw new IllegalStateException("stored API record has no 'spec' object");
             }

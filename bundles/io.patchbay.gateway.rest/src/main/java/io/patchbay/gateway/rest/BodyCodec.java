@@ -112,6 +112,7 @@ final class BodyCodec {
     private static @Nullable Object decode(
             Serializer serializer, byte[] body, String type, DecodeBudget budget) {
         try {
+            budget.reserveAhead(body.length);
             ValueReader reader = serializer.newReader();
             reader.reset(body, 0, body.length);
             Object value = reader.read(budget);
@@ -163,7 +164,7 @@ final class BodyCodec {
     }
 
     /** Encodes a value in the given media type. An empty string yields an empty body. */
-    byte[] encode(String type, @Nullable Object value) {
+    byte[] encode(String type, @Nullable Object value, DecodeBudget budget) {
         if (value instanceof byte[] binary) {
             return binary;
         }
@@ -171,6 +172,7 @@ final class BodyCodec {
         if (value instanceof String text && (text.isEmpty() || serializer.isEmpty())) {
             return text.getBytes(StandardCharsets.UTF_8);
         }
+        Json.chargeOutput(value, budget);
         if (serializer.isEmpty()) {
             return Json.write(value);
         }

@@ -20,6 +20,7 @@ import io.patchbay.net.outbound.UpgradedConnection;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -229,11 +230,7 @@ final class GatewayExchange {
                         session,
                         operation.hasResponseTemplate(),
                         trace.options(),
-                        output.map(
-                                parts ->
-                                        progress ->
-                                                parts.write(
-                                                        "part", templates.resultBody(progress))),
+                        output.map(parts -> progress -> writeResult(parts, "part", progress)),
                         () -> output.flatMap(ProgressiveResponse::backPressure));
         return new ActionRunner(operation, services.breakers(), trace.id()).run(request);
     }
@@ -244,7 +241,7 @@ final class GatewayExchange {
             @Nullable Throwable failure) {
         try {
             if (result instanceof ActionResult.Succeeded done) {
-                stream.write("result", templates.resultBody(done.result()));
+                writeResult(stream, "result", done.result());
             } else if (!stream.isCommitted()) {
                 HttpResponse error =
                         result == null
@@ -253,13 +250,39 @@ final class GatewayExchange {
                 stream.response().complete(error);
             } else {
                 Object error =
-                        result instanceof ActionResult.Failed failed ? failed.error() : Map.of();
-                stream.write("error", error);
+                        result instanceof ActionResult.Failed failed
+                                ? failed.error()
+                                : errorEvent(failure);
+                writeError(stream, error);
             }
         } catch (RuntimeException e) {
-            stream.response().complete(failureResponse(e));
+            if (!stream.response().complete(failureResponse(e))) {
+                writeError(stream, errorEvent(e));
+            }
+        } finally {
+            stream.end();
         }
-        stream.end();
+    }
+
+    private boolean writeResult(
+            ProgressiveResponse stream, String event, Map<String, Object> result) {
+        try (DecodeBudget budget = templates.openOutputBudget()) {
+            return stream.write(event, templates.resultBody(result, budget), budget);
+        }
+    }
+
+    private void writeError(ProgressiveResponse stream, Object error) {
+        try (DecodeBudget budget = templates.openOutputBudget()) {
+            stream.write("error", error, budget);
+        }
+    }
+
+    private static Map<String, Object> errorEvent(@Nullable Throwable failure) {
+        if (WampException.unwrap(failure) instanceof DecodeLimitException limit) {
+            var error = WampException.of(limit);
+            return Map.of("error_uri", error.error().toString(), "args", List.of(error.text()));
+        }
+        return Map.of();
     }
 
     private HttpResponse responseWithCaching(ActionResult actionResult) {
@@ -286,6 +309,11 @@ final class GatewayExchange {
         Throwable cause = WampException.unwrap(failure);
         return switch (cause) {
             case GatewayException gatewayError -> gatewayError.toResponse();
+            case DecodeLimitException refusal when refusal.isTemporary() ->
+                    GatewayException.response(
+                            503,
+                            WampError.UNAVAILABLE.toString(),
+                            String.valueOf(refusal.getMessage()));
             case DecodeLimitException tooLarge ->
                     GatewayException.response(
                             502, GatewayException.BAD_GATEWAY, "the decoded result is too large");

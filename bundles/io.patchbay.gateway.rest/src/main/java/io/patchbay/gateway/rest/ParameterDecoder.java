@@ -61,10 +61,15 @@ final class ParameterDecoder {
             }
             return parameter.types().defaultValue().orElse(null);
         }
+        DecodeBudget budget = http.exchange().openDecodeBudget();
         Object value =
-                parameter.isJson() ? parseJson(parameter, raw) : parameter.types().convert(raw);
-        var budget =
-                new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory);
+                parameter.isJson()
+                        ? parseJson(parameter, raw, budget)
+                        : parameter.types().convert(raw);
+
+        if (!parameter.isJson()) {
+            budget.charge(DecodeBudget.sizeOf(value));
+        }
         List<JsonSchema.Violation> violations = parameter.schema().validate(value, budget);
         if (!violations.isEmpty()) {
             throw invalid(parameter, "is invalid: " + violations.getFirst().detail());
@@ -72,9 +77,10 @@ final class ParameterDecoder {
         return value;
     }
 
-    private static @Nullable Object parseJson(Parameter parameter, Object text) {
+    private static @Nullable Object parseJson(
+            Parameter parameter, Object text, DecodeBudget budget) {
         try {
-            return Json.readUntrusted(text.toString().getBytes(StandardCharsets.UTF_8));
+            return Json.readUntrusted(text.toString().getBytes(StandardCharsets.UTF_8), budget);
         } catch (InvalidJsonException e) {
             throw invalid(parameter, "is not valid JSON");
         }

@@ -5,10 +5,11 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,16 +65,14 @@ final class ProgressiveResponse {
      * @return {@code false} if the client has disconnected or reads too slowly, in which case the
      *     response is aborted
      */
-    boolean write(String event, @Nullable Object value) {
+    boolean write(String event, @Nullable Object value, DecodeBudget budget) {
         boolean isSse = type.equals(EVENT_STREAM);
-        byte[] json = bodyCodec.encode("application/json", value);
-        var chunk = new ByteArrayOutputStream(json.length + 32);
-        if (isSse) {
-            chunk.writeBytes(("event: " + event + "\ndata: ").getBytes(StandardCharsets.UTF_8));
-        }
-        chunk.writeBytes(json);
-        chunk.writeBytes((isSse ? "\n\n" : "\n").getBytes(StandardCharsets.UTF_8));
-        boolean accepted = buffer.write(chunk.toByteArray());
+        byte[] json = bodyCodec.encode("application/json", value, budget);
+        byte[] prefix =
+                (isSse ? "event: " + event + "\ndata: " : "").getBytes(StandardCharsets.UTF_8);
+        byte[] suffix = (isSse ? "\n\n" : "\n").getBytes(StandardCharsets.UTF_8);
+        var chunk = ByteBuffer.allocate(prefix.length + json.length + suffix.length);
+        boolean accepted = buffer.write(chunk.put(prefix).put(json).put(suffix).array());
         if (!accepted) {
             body.fail(
                     new IllegalStateException(

@@ -6,7 +6,6 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.jsonschema.CompiledSchema;
-import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
             }
             return request;
         } catch (DecodeLimitException e) {
-            throw invalidData(413, "the decoded request body is too large");
+            throw e.isTemporary() ? e : invalidData(413, "the decoded request body is too large");
         }
     }
 
@@ -58,8 +57,10 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
                 operation.isTyped() && type.equals(MultipartForm.TYPE) && http.body().length > 0;
         Object body =
                 isMultipart
-                        ? MultipartForm.decode(contentType, http.body(), newDecodeBudget())
-                        : bodyCodec.decode(contentType, http.body(), newDecodeBudget());
+                        ? MultipartForm.decode(
+                                contentType, http.body(), http.exchange().openDecodeBudget())
+                        : bodyCodec.decode(
+                                contentType, http.body(), http.exchange().openDecodeBudget());
         return isMultipart || (operation.isTyped() && type.equals(BodyCodec.FORM))
                 ? operation
                         .resource()
@@ -77,10 +78,6 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
                         .anyMatch(type::equals);
     }
 
-    private DecodeBudget newDecodeBudget() {
-        return new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory);
-    }
-
     private void validateBody(@Nullable Object body) {
         Object isRequired = operation.source().get("body_required");
         if (Boolean.TRUE.equals(isRequired) && http.body().length == 0 && !operation.isStreamed()) {
@@ -91,7 +88,8 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
                         && (!operation.expectsBody() || Boolean.FALSE.equals(isRequired));
         Optional<CompiledSchema> schema = operation.trafficPolicy().schema();
         if (schema.isPresent() && !isBodyOmitted) {
-            List<JsonSchema.Violation> violations = schema.get().validate(body, newDecodeBudget());
+            List<JsonSchema.Violation> violations =
+                    schema.get().validate(body, http.exchange().openDecodeBudget());
             if (!violations.isEmpty()) {
                 throw GatewayException.schemaViolation(violations);
             }

@@ -2,8 +2,10 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.gateway.rest.spec.ErrorStatusMapping;
+import io.patchbay.json.Json;
 import io.patchbay.support.http.HeaderBuilder;
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
@@ -55,10 +57,12 @@ final class ResponseRenderer {
      * @throws InvalidResponseException if the value is not a map, or its status or a header is
      *     invalid
      */
-    HttpResponse render(@Nullable Object evaluated, String type, int status) {
+    HttpResponse render(@Nullable Object evaluated, String type, int status, DecodeBudget budget) {
         if (!(evaluated instanceof Map<?, ?> fields)) {
             throw new InvalidResponseException("response template did not evaluate to an object");
         }
+        Json.chargeOutput(fields.get(HEADERS), budget);
+        Json.chargeOutput(fields.get("uri"), budget);
         var headers = new LinkedHashMap<String, List<String>>();
         if (fields.get(HEADERS) instanceof Map<?, ?> headerFields) {
             for (Map.Entry<?, ?> header : headerFields.entrySet()) {
@@ -77,7 +81,7 @@ final class ResponseRenderer {
         String contentType =
                 headers.getOrDefault(CONTENT_TYPE, List.of(concreteType(type, fields.get("body"))))
                         .getFirst();
-        byte[] body = bodyCodec.encode(MediaType.baseType(contentType), fields.get("body"));
+        byte[] body = bodyCodec.encode(MediaType.baseType(contentType), fields.get("body"), budget);
         Object code = fields.get("status_code");
         if (body.length > 0) {
             headers.putIfAbsent(CONTENT_TYPE, List.of(contentType));

@@ -10,6 +10,8 @@ import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,12 +48,14 @@ final class TemplateEvaluator {
      */
     Map<String, Object> actionParams(HttpRequest http, Map<String, String> bindings) {
         Action action = operation.action().orElseThrow();
+        DecodeBudget budget = http.exchange().openDecodeBudget();
         var params = new LinkedHashMap<String, Object>();
-        if (evaluate(action.params(), variables) instanceof Map<?, ?> fields) {
+        if (evaluate(action.params(), budget) instanceof Map<?, ?> fields) {
             fields.forEach((name, value) -> params.put(name.toString(), value));
         }
         try {
-            action.forward().ifPresent(it -> it.evaluate(variables, http, bindings, params));
+            action.forward()
+                    .ifPresent(it -> it.evaluate(variables, http, bindings, params, budget));
         } catch (EvaluationException e) {
             throw toGatewayException(e);
         } catch (IllegalArgumentException e) {
@@ -61,11 +65,22 @@ final class TemplateEvaluator {
     }
 
     /** Evaluates the {@code on_result} template for a result and returns only the body. */
-    @Nullable Object resultBody(Map<String, Object> result) {
+    @Nullable Object resultBody(Map<String, Object> result, DecodeBudget budget) {
         set("action", Map.of("result", result));
-        return evaluate(operation.onResult(), variables) instanceof Map<?, ?> fields
-                ? fields.get("body")
-                : null;
+        try {
+            return evaluate(operation.onResult(), budget) instanceof Map<?, ?> fields
+                    ? fields.get("body")
+                    : null;
+        } finally {
+            variables.remove("action"); // a part is no longer charged once it has been written
+        }
+    }
+
+    /** Opens a budget for producing a response or a part, which exists in two copies. */
+    DecodeBudget openOutputBudget() {
+        return NodeMemory.SHARED
+                .realm(operation.resource().version().realm())
+                .openDecodeBudget("a gateway response", 2 * DecodeBudget.DEFAULT_LIMIT_BYTES);
     }
 
     HttpResponse response(ActionResult result, String mediaType) {
@@ -91,9 +106,9 @@ final class TemplateEvaluator {
         return render(operation.onError().get(), mediaType, error.status());
     }
 
-    private @Nullable Object evaluate(Template template, Map<String, ?> scope) {
+    private @Nullable Object evaluate(Template template, DecodeBudget budget) {
         try {
-            return template.evaluate(scope);
+            return template.evaluate(variables, budget);
         } catch (EvaluationException e) {
             throw toGatewayException(e);
         }
@@ -116,8 +131,8 @@ final class TemplateEvaluator {
      * if it derives from the request, 500 if it is constant, and 502 otherwise.
      */
     private HttpResponse render(Template template, String mediaType, int defaultStatus) {
-        try {
-            return renderer.render(evaluate(template, variables), mediaType, defaultStatus);
+        try (DecodeBudget budget = openOutputBudget()) {
+            return renderer.render(evaluate(template, budget), mediaType, defaultStatus, budget);
         } catch (ResponseRenderer.InvalidResponseException e) {
             Set<String> reads = template.referencedPaths(e.fieldPath());
             String message = String.valueOf(e.getMessage());

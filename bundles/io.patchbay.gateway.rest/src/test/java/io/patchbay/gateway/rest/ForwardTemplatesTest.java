@@ -13,6 +13,7 @@ import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.UpstreamClients;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +60,7 @@ class ForwardTemplatesTest {
                 .action()
                 .flatMap(it -> it.forward())
                 .orElseThrow()
-                .evaluate(Map.of("request", request), http, bindings, params);
+                .evaluate(Map.of("request", request), http, bindings, params, new DecodeBudget());
         return params;
     }
 

@@ -11,6 +11,7 @@ import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -118,6 +119,11 @@ final class ServerExchange implements HttpExchange {
     @Override
     public boolean reserveMemory(long bytes) {
         return memory.reserve(bytes);
+    }
+
+    @Override
+    public DecodeBudget openDecodeBudget() {
+        return memory.openDecodeBudget();
     }
 
     @Override

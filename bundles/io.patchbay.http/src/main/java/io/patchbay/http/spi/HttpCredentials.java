@@ -80,7 +80,7 @@ public record HttpCredentials(Dict hello, String secret) {
 
     private static Map<?, ?> claims(String part) {
         try {
-            Object json = Json.readUntrusted(Base64.getUrlDecoder().decode(part));
+            Object json = Json.readSmall(Base64.getUrlDecoder().decode(part));
             return json instanceof Map<?, ?> claims ? claims : Map.of();
         } catch (InvalidJsonException | IllegalArgumentException e) {
             return Map.of();

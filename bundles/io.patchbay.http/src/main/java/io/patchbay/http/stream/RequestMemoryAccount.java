@@ -6,6 +6,7 @@ import io.patchbay.http.message.RequestTarget;
 import io.patchbay.net.http.HttpSizes;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.PressureAction;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RequestMemoryAccount {
     private static final int REQUEST_BYTES = 2048;
     private static final int BODY_TO_HEAD_RATIO = 16;
+    private static final int LARGE_REQUEST_BYTES = 1 << 20;
 
     private static final String OWNER = "an HTTP request";
 
@@ -48,6 +50,42 @@ public final class RequestMemoryAccount {
         }
         denied = true;
         return false;
+    }
+
+    /** Opens a budget that draws on this account, also after the client has authenticated. */
+    public DecodeBudget openDecodeBudget() {
+        return new DecodeBudget(
+                DecodeBudget.DEFAULT_LIMIT_BYTES,
+                new DecodeBudget.Account() {
+                    @Override
+                    public boolean tryReserve(long bytes) {
+                        return reserveDecoded(bytes);
+                    }
+
+                    @Override
+                    public void release(long bytes) {
+                        subtract(bytes);
+                    }
+                });
+    }
+
+    /** Refuses a large request instead of shedding others, whose responses would be cut off. */
+    private boolean reserveDecoded(long bytes) {
+        long size = account.bytes() + bytes;
+        long limit = budget.limit();
+        if (size > LARGE_REQUEST_BYTES
+                && size <= limit
+                && budget.used() + bytes > limit - limit / 8
+                && budget.used() - account.bytes() > LARGE_REQUEST_BYTES) {
+            account.report(PressureAction.REFUSE);
+            return false;
+        }
+        return reserve(bytes);
+    }
+
+    private synchronized void subtract(long bytes) {
+        requested.addAndGet(-bytes);
+        account.adjust(-bytes);
     }
 
     /** Releases everything but the head. */

@@ -58,8 +58,7 @@ record PendingLogin(
     static Optional<PendingLogin> decode(String state, String text) {
         try {
             var json =
-                    ConfigReader.of(
-                            "cookie", Json.readUntrusted(Base64.getUrlDecoder().decode(text)));
+                    ConfigReader.of("cookie", Json.readSmall(Base64.getUrlDecoder().decode(text)));
             return Optional.of(
                     new PendingLogin(
                             json.getString("provider"),

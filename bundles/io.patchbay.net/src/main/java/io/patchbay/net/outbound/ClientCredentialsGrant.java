@@ -78,7 +78,7 @@ final class ClientCredentialsGrant {
 
     private static Map<?, ?> fields(byte[] body) {
         try {
-            return Json.readUntrusted(body) instanceof Map<?, ?> object ? object : Map.of();
+            return Json.readSmall(body) instanceof Map<?, ?> object ? object : Map.of();
         } catch (InvalidJsonException e) {
             return Map.of();
         }

@@ -114,10 +114,7 @@ public final class RealmAutoCreateLimiter {
         switch (cause) {
             case null -> LOG.info("Auto-created realm {} for client {}", uri, client.remote());
             case WampException rejection ->
-                    LOG.warn(
-                            "Rejected auto-creation of realm {}: {}",
-                            uri,
-                            rejection.payload().args().getFirst());
+                    LOG.warn("Rejected auto-creation of realm {}: {}", uri, rejection.text());
             default ->
                     LOG.error("Failed to auto-create realm {}; rejecting the client", uri, cause);
         }

@@ -11,22 +11,27 @@ import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 
 /**
  * Calls dynamic authenticators and authorizers, using one internal session per realm. Thread-safe
@@ -35,6 +40,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class AuthProcedureClient {
     private static final Logger LOG = LoggerFactory.getLogger(AuthProcedureClient.class);
     private static final int MAX_LOGGED_PROCEDURES = 1_000;
+    private static final int MAX_RESULT_BYTES = 256 << 10;
 
     private final LogThrottle warnings = new LogThrottle(1, MAX_LOGGED_PROCEDURES);
     private final Map<Uri, LocalSession> sessionsByRealm = new ConcurrentHashMap<>();
@@ -114,6 +120,26 @@ public final class AuthProcedureClient {
         return response.copy()
                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
                 .whenComplete((result, failure) -> countFailure(failure));
+    }
+
+    /**
+     * Decodes the arguments of a result, and charges them to the realm while the parser runs.
+     *
+     * @throws WampException if the realm has no room at present
+     * @throws DecodeLimitException if the result is too large
+     */
+    static <T> T parse(Uri realm, Payload result, Function<List<Object>, T> parser) {
+        try (DecodeBudget budget =
+                NodeMemory.SHARED
+                        .realm(realm)
+                        .openDecodeBudget("a dynamic auth result", MAX_RESULT_BYTES)) {
+            if (result.format() == null) {
+                budget.charge(result.heapSize()); // the limit also applies to in-process callees
+            }
+            return parser.apply(result.decode(budget).args());
+        } catch (DecodeLimitException e) {
+            throw e.isTemporary() ? WampException.of(e) : e;
+        }
     }
 
     private void release(Uri clientRealm) {

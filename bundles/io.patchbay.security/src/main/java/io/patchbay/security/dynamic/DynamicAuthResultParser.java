@@ -33,7 +33,10 @@ record DynamicAuthResultParser(Uri realm, @Nullable String authid, @Nullable Str
      * @throws IllegalArgumentException if the result is invalid; the message has no secrets
      */
     DynamicAuthResult parse(Payload result) {
-        List<Object> args = result.args();
+        return AuthProcedureClient.parse(realm, result, this::parseArguments);
+    }
+
+    private DynamicAuthResult parseArguments(List<Object> args) {
         Dict fields =
                 switch (args.isEmpty() ? null : args.getFirst()) {
                     case String role -> Dict.of("role", role);

@@ -12,7 +12,6 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -114,11 +113,8 @@ public final class DynamicAuthenticator {
         if (!(cause instanceof WampException error) || CRASHES.contains(error.error())) {
             warn(realm, config, String.valueOf(cause));
         } else if (!error.error().equals(WampError.AUTHENTICATION_FAILED)) {
-            List<Object> args = error.payload().args();
-            String message =
-                    !args.isEmpty() && args.getFirst() instanceof String text
-                            ? text
-                            : JoinDecision.AUTHENTICATION_FAILED.message();
+            String text = error.text();
+            String message = text.isEmpty() ? JoinDecision.AUTHENTICATION_FAILED.message() : text;
             throw new LoginRejectedException(new JoinDecision.Rejected(error.error(), message));
         }
         return Optional.empty();

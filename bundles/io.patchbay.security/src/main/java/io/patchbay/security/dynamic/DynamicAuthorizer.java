@@ -145,7 +145,10 @@ public final class DynamicAuthorizer {
         }
         return procedureClient
                 .call(realm.uri(), realm, procedure, payload(realm.uri(), identity, request))
-                .thenApply(result -> parseAndCache(key, result))
+                .thenApply(
+                        result ->
+                                AuthProcedureClient.parse(
+                                        realm.uri(), result, args -> parseAndCache(key, args)))
                 .exceptionally(failure -> handleFailure(key, failure))
                 .toCompletableFuture();
     }
@@ -169,8 +172,7 @@ public final class DynamicAuthorizer {
                 request.options().with("match", request.match().wireName()).asMap());
     }
 
-    private AuthorizerDecision parseAndCache(CacheKey key, Payload result) {
-        List<Object> args = result.args();
+    private AuthorizerDecision parseAndCache(CacheKey key, List<Object> args) {
         Dict fields =
                 switch (args.isEmpty() ? null : args.getFirst()) {
                     case Boolean allow -> Dict.of("allow", allow);

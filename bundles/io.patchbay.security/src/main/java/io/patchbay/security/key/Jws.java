@@ -25,7 +25,7 @@ public final class Jws {
 
     private Jws(JWSObject jws) throws InvalidJsonException {
         this.jws = jws;
-        this.claims = ConfigReader.of("claims", Json.readUntrusted(jws.getPayload().toBytes()));
+        this.claims = ConfigReader.of("claims", Json.readSmall(jws.getPayload().toBytes()));
     }
 
     /**

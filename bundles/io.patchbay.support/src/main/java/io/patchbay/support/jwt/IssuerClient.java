@@ -164,7 +164,7 @@ public final class IssuerClient implements AutoCloseable {
             throw new IssuerException(uri + " returned HTTP status " + response.status());
         }
         try {
-            if (!(Json.readUntrusted(response.body()) instanceof Map<?, ?> map)) {
+            if (!(Json.readSmall(response.body()) instanceof Map<?, ?> map)) {
                 throw new IssuerException(uri + " did not return a JSON object");
             }
             var object = new LinkedHashMap<String, Object>();

@@ -12,6 +12,7 @@ import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -154,7 +155,9 @@ public final class SpecRepository<T> {
     @Nullable Object readDocument(Store store, String name) {
         try {
             Optional<byte[]> value = store.map(map).get(name);
-            return value.isEmpty() ? null : Json.readUntrusted(value.get());
+            return value.isEmpty()
+                    ? null
+                    : Json.read(value.get(), DecodeBudget.DEFAULT_LIMIT_BYTES);
         } catch (InvalidJsonException | CorruptRecordException e) {
             return e.toString();
         }
@@ -170,7 +173,7 @@ public final class SpecRepository<T> {
                         "",
                         (name, value) -> {
                             try {
-                                json.put(name, Json.readUntrusted(value));
+                                json.put(name, Json.read(value, DecodeBudget.DEFAULT_LIMIT_BYTES));
                             } catch (InvalidJsonException e) {
                                 errors.put(name, String.valueOf(e.getMessage()));
                             }

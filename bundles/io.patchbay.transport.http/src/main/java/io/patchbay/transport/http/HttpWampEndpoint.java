@@ -204,7 +204,7 @@ final class HttpWampEndpoint implements HttpRoute {
         }
         List<String> names;
         try {
-            names = protocols(Json.readUntrusted(request.body()));
+            names = protocols(Json.readSmall(request.body()));
         } catch (InvalidJsonException | IllegalArgumentException e) {
             return reject(request, "invalid_json", TransportResponses.error(400, "invalid_json"));
         }

@@ -21,6 +21,7 @@ import io.patchbay.json.Json;
 import io.patchbay.net.outbound.UpgradedConnection;
 import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.support.log.RateLimitedLog;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
@@ -271,12 +272,12 @@ public final class ForwardAction implements GatewayActionHandler {
             return length.isEmpty() ? -1 : Long.parseLong(length.getFirst());
         }
 
-        private static byte[] bytes(@Nullable Object value) {
+        private byte[] bytes(@Nullable Object value) {
             return switch (value) {
                 case null -> EMPTY_BODY;
                 case byte[] bytes -> bytes;
                 case String text -> text.getBytes(StandardCharsets.UTF_8);
-                default -> Json.write(value);
+                default -> Json.write(value, exchange.openDecodeBudget());
             };
         }
 
@@ -371,7 +372,13 @@ public final class ForwardAction implements GatewayActionHandler {
             HttpResponse rewritten = withPublicUrls(response, sent);
             return request.hasResponseTemplate()
                     ? aggregateBody(response)
-                            .handle((bytes, error) -> toResult(rewritten, bytes, error))
+                            .handle(
+                                    (bytes, error) ->
+                                            toResult(
+                                                    rewritten,
+                                                    bytes,
+                                                    error,
+                                                    exchange.openDecodeBudget()))
                     : completedStage(passThrough(rewritten));
         }
 
@@ -412,7 +419,10 @@ public final class ForwardAction implements GatewayActionHandler {
     }
 
     private static ActionResult toResult(
-            HttpResponse response, byte @Nullable [] body, @Nullable Throwable failure) {
+            HttpResponse response,
+            byte @Nullable [] body,
+            @Nullable Throwable failure,
+            DecodeBudget budget) {
         if (body == null) {
             return upstreamFailure(failure, "failed to read the upstream response body");
         }
@@ -429,7 +439,9 @@ public final class ForwardAction implements GatewayActionHandler {
                 !"identity".equals(headers.getOrDefault("content-encoding", "identity"));
         view.put(
                 "body",
-                isEncoded ? body : decodeBody(body, String.valueOf(headers.get("content-type"))));
+                isEncoded
+                        ? body
+                        : decodeBody(body, String.valueOf(headers.get("content-type")), budget));
         view.put("uri", headers.getOrDefault("location", ""));
         view.put("error_uri", BAD_GATEWAY);
         return response.status() < 400
@@ -437,13 +449,13 @@ public final class ForwardAction implements GatewayActionHandler {
                 : new ActionResult.Failed(view);
     }
 
-    private static @Nullable Object decodeBody(byte[] body, String type) {
+    private static @Nullable Object decodeBody(byte[] body, String type, DecodeBudget budget) {
         if (body.length > 0 && (type.contains("msgpack") || type.contains("cbor"))) {
             return body; // even if it happens to be valid UTF-8
         }
         try {
             return type.contains("json") && body.length > 0
-                    ? Json.readUntrusted(body)
+                    ? Json.readUntrusted(body, budget)
                     : textOrBinary(body);
         } catch (InvalidJsonException e) {
             return textOrBinary(body);

@@ -6,11 +6,13 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.Template;
+import io.patchbay.json.Json;
 import io.patchbay.support.http.HeaderBuilder;
 import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -187,15 +189,16 @@ public final class ForwardTemplates {
             Map<String, Object> variables,
             HttpRequest http,
             Map<String, String> bindings,
-            Map<String, Object> params) {
+            Map<String, Object> params,
+            DecodeBudget budget) {
         params.put(CLIENT, client);
-        params.put(HOST, host.isConstant() ? host.evaluate(Map.of()) : host(variables));
-        params.put(QUERY, query(variables));
+        params.put(HOST, host.isConstant() ? host.evaluate(Map.of()) : host(variables, budget));
+        params.put(QUERY, query(variables, budget));
 
         var request = new HashMap<Object, Object>(field(variables, REQUEST));
         var scope = new HashMap<>(variables);
         scope.put(REQUEST, request);
-        params.put(HEADERS, headers(scope, request, http));
+        params.put(HEADERS, headers(scope, request, http, budget));
 
         String rawPath = http.target().path();
         request.put(PATH, rawPath);
@@ -204,7 +207,7 @@ public final class ForwardTemplates {
             exact.put(PATH, exactCatchAll(bindings.getOrDefault(PATH, ""), rawPath));
             request.put("bindings", exact);
         }
-        params.put(PATH, path(scope));
+        params.put(PATH, path(scope, budget));
     }
 
     private static Map<?, ?> field(Map<?, ?> object, String name) {
@@ -212,9 +215,9 @@ public final class ForwardTemplates {
     }
 
     /** A value at the start is a whole URL, which {@code forward.hosts} restricts. */
-    private String host(Map<String, Object> scope) {
+    private String host(Map<String, Object> scope, DecodeBudget budget) {
         var url = new StringBuilder();
-        for (Template.Part part : host.evaluateParts(scope)) {
+        for (Template.Part part : host.evaluateParts(scope, budget)) {
             boolean isInPath = url.indexOf("/", url.indexOf("://") + 3) >= 0;
             if (part.isLiteral() || url.isEmpty()) {
                 url.append(part.text());
@@ -229,18 +232,18 @@ public final class ForwardTemplates {
         return url.toString();
     }
 
-    private String path(Map<String, Object> scope) {
+    private String path(Map<String, Object> scope, DecodeBudget budget) {
         var text = new StringBuilder();
-        for (Template.Part part : path.evaluateParts(scope)) {
+        for (Template.Part part : path.evaluateParts(scope, budget)) {
             boolean isPath = pathVariables.containsAll(part.sources());
             text.append(isPath ? part.text() : UrlBuilder.segment(part.text(), allowsSlashes));
         }
         return text.toString();
     }
 
-    private String query(Map<String, Object> scope) {
+    private String query(Map<String, Object> scope, DecodeBudget budget) {
         var text = new StringBuilder();
-        for (Template.Part part : query.evaluateParts(scope)) {
+        for (Template.Part part : query.evaluateParts(scope, budget)) {
             boolean isQuery = REQUEST_QUERY.containsAll(part.sources());
             text.append(isQuery ? part.text() : PercentEncoding.encode(part.text()));
         }
@@ -267,7 +270,10 @@ public final class ForwardTemplates {
      * afterwards a client could remove a configured header by listing it in {@code connection}.
      */
     private @Nullable Object headers(
-            Map<String, Object> scope, Map<Object, Object> request, HttpRequest http) {
+            Map<String, Object> scope,
+            Map<Object, Object> request,
+            HttpRequest http,
+            DecodeBudget budget) {
         Map<?, ?> received = field(request, HEADERS);
         Set<String> hopByHop = HeaderBuilder.connectionOptions(http.headers());
         var copied = new LinkedHashMap<Object, Object>();
@@ -290,12 +296,14 @@ public final class ForwardTemplates {
             var trial = new LinkedHashMap<>(copied);
             aliases.keySet().forEach(canonical -> trial.put(canonical, MARKER));
             request.put(HEADERS, new ReceivedHeaders(received, trial));
-            Map<?, ?> passed = headers.evaluate(scope) instanceof Map<?, ?> map ? map : Map.of();
+            Map<?, ?> passed =
+                    headers.evaluate(scope, budget) instanceof Map<?, ?> map ? map : Map.of();
             aliases.keySet().removeIf(canonical -> !MARKER.equals(passed.get(canonical)));
             aliases.values().forEach(alias -> copied.put(alias, received.get(alias)));
         }
         request.put(HEADERS, new ReceivedHeaders(received, copied));
-        Object result = headers.evaluate(scope);
+        Object result = headers.evaluate(scope, budget);
+        Json.chargeOutput(result, budget);
         request.put(HEADERS, received);
         return result;
     }

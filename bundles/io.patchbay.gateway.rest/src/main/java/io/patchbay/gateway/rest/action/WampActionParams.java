@@ -2,11 +2,13 @@ package io.patchbay.gateway.rest.action;
 
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -82,20 +84,21 @@ record WampActionParams(Map<String, Object> values) {
         return (T) value;
     }
 
-    static ActionResult toErrorResult(Throwable failure) {
+    static ActionResult toErrorResult(Throwable failure, DecodeBudget budget) {
         Throwable cause = WampException.unwrap(failure);
         if (!(cause instanceof WampException wampError)) {
             throw new CompletionException(cause);
         }
-        Map<String, Object> error = toVariables(Dict.EMPTY, wampError.payload());
+        Map<String, Object> error = toVariables(Dict.EMPTY, wampError.payload(), budget);
         error.put("error_uri", wampError.error().toString());
         return new ActionResult.Failed(error);
     }
 
     /** Returns a result or error in the form that templates read. The map is mutable. */
-    static Map<String, Object> toVariables(Dict details, Payload payload) {
+    static Map<String, Object> toVariables(Dict details, Payload payload, DecodeBudget budget) {
         var view = new HashMap<String, Object>();
-        Payload values = payload.decoded();
+        budget.charge(details.heapSize() + (payload.format() == null ? payload.heapSize() : 0));
+        DecodedPayload values = payload.decode(budget);
         view.put("args", values.args());
         view.put("arguments", values.args());
         view.put("kwargs", values.kwargs());

@@ -8,11 +8,16 @@ import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -67,6 +72,12 @@ public final class WampCallAction implements GatewayActionHandler {
     /** An in-flight call that tracks whether the client still accepts progressive results. */
     private static final class PendingCall implements LocalSession.ProgressHandler {
         private final ActionRequest request;
+
+        /**
+         * Completes if a part cannot be decoded. That ends the call, or the client would miss it.
+         */
+        private final CompletableFuture<DecodeLimitException> refusal = new CompletableFuture<>();
+
         private volatile boolean progressRejected;
 
         PendingCall(ActionRequest request) {
@@ -81,10 +92,19 @@ public final class WampCallAction implements GatewayActionHandler {
             if (progressRejected) {
                 call.cancel();
             }
-            return call.result()
-                    .thenApply(result -> toVariables(result.details(), result.payload()))
-                    .<ActionResult>thenApply(ActionResult.Succeeded::new)
-                    .exceptionally(WampActionParams::toErrorResult);
+            var unused = refusal.thenRun(call::cancel);
+            return call.result().handle(this::toResult);
+        }
+
+        private ActionResult toResult(LocalSession.Result result, @Nullable Throwable failure) {
+            if (refusal.isDone()) {
+                throw refusal.join();
+            }
+            DecodeBudget budget = request.http().exchange().openDecodeBudget();
+            return failure == null
+                    ? new ActionResult.Succeeded(
+                            toVariables(result.details(), result.payload(), budget))
+                    : WampActionParams.toErrorResult(failure, budget);
         }
 
         @Override
@@ -94,10 +114,17 @@ public final class WampCallAction implements GatewayActionHandler {
 
         @Override
         public void onProgress(Dict details, Payload payload) {
-            if (request.progressHandler().isPresent()
-                    && !progressRejected
-                    && !request.progressHandler().get().test(toVariables(details, payload))) {
+            if (request.progressHandler().isEmpty() || progressRejected) {
+                return;
+            }
+            try (DecodeBudget budget = request.session().openDecodeBudget()) {
+                progressRejected =
+                        !request.progressHandler()
+                                .get()
+                                .test(toVariables(details, payload, budget));
+            } catch (DecodeLimitException e) {
                 progressRejected = true;
+                refusal.complete(e);
             }
         }
     }

@@ -44,6 +44,9 @@ public final class WampPublishAction implements GatewayActionHandler {
                 .publish(params.uri(TOPIC), options, params.payload())
                 .<ActionResult>thenApply(
                         id -> new ActionResult.Succeeded(Map.of("publication_id", id)))
-                .exceptionally(WampActionParams::toErrorResult);
+                .exceptionally(
+                        failure ->
+                                WampActionParams.toErrorResult(
+                                        failure, request.http().exchange().openDecodeBudget()));
     }
 }

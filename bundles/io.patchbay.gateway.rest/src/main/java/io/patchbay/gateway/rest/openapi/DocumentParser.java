@@ -8,6 +8,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.swagger.v3.parser.core.models.ParseOptions;
 import io.swagger.v3.parser.util.OpenAPIDeserializer;
 
@@ -45,7 +46,7 @@ public final class DocumentParser {
         try {
             Object document =
                     isJson(content)
-                            ? Json.readUntrusted(content)
+                            ? Json.read(content, DecodeBudget.DEFAULT_LIMIT_BYTES)
                             : new DocumentParser().toJson(YamlLoader.load(content, MAX_VALUES), 0);
             return ConfigReader.of("", document).asMap();
         } catch (InvalidJsonException e) {

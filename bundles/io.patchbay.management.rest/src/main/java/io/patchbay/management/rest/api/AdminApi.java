@@ -17,10 +17,12 @@ import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -132,7 +134,8 @@ public final class AdminApi implements HttpRoute {
         }
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
             return runInSession(
-                    request, session -> GenericCallRequest.of(request).execute(session));
+                    request,
+                    session -> GenericCallRequest.of(request).execute(session, request.exchange()));
         }
         if (path.equals(BrowserLogin.PATH) && request.method().equals("POST")) {
             return runInSession(request, session -> browserLogin.logIn(session, request));
@@ -276,7 +279,8 @@ public final class AdminApi implements HttpRoute {
                 : Uri.of(RealmDirectory.resolveAlias(named.getFirst()));
     }
 
-    static HttpResponse response(AdminRoute route, HttpRequest request, Payload result) {
+    static HttpResponse response(AdminRoute route, HttpRequest request, Payload payload) {
+        DecodedPayload result = payload.decode(request.exchange().openDecodeBudget());
         Object value = result.args().isEmpty() ? null : result.args().get(0);
         if (result.kwargs().containsKey("changed")) {
             var withOutcome = new LinkedHashMap<Object, Object>();
@@ -332,6 +336,8 @@ public final class AdminApi implements HttpRoute {
                             && DEPLOYMENT_ERRORS.contains(wampError.error()) ->
                     unavailable();
             case WampException wampError -> AdminApiException.of(wampError).toResponse(request);
+            case DecodeLimitException limit ->
+                    AdminApiException.of(WampException.of(limit)).toResponse(request);
             case AdminApiException apiError -> apiError.toResponse(request);
             case null, default -> {
                 PluginGuard.logFailure(

@@ -5,6 +5,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.http.ErrorStatuses;
 import io.patchbay.support.http.ProblemException;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import java.util.List;
@@ -34,8 +35,13 @@ final class AdminApiException extends ProblemException {
     }
 
     private static String message(WampException failure) {
-        Object message = failure.payload().kwargs().get("message");
-        List<Object> args = failure.payload().args();
+        Payload payload = failure.payload();
+        if (payload.format() != null) {
+            String text = failure.text();
+            return text.isEmpty() ? failure.error().toString() : text;
+        }
+        Object message = payload.values().kwargs().get("message");
+        List<Object> args = payload.values().args();
         return message != null
                 ? message.toString()
                 : args.isEmpty() ? failure.error().toString() : String.valueOf(args.get(0));

@@ -81,7 +81,8 @@ final class ArgumentBinder {
     static Map<?, ?> parseBody(HttpRequest request) {
         requireMediaType(request, Set.of(AdminRoute.JSON));
         try {
-            if (Json.readUntrusted(request.body()) instanceof Map<?, ?> object) {
+            if (Json.readUntrusted(request.body(), request.exchange().openDecodeBudget())
+                    instanceof Map<?, ?> object) {
                 return object;
             }
         } catch (InvalidJsonException e) {

@@ -70,6 +70,7 @@ final class BrowserLogin {
                         "device_id",
                         "browser-" + RandomSecrets.base64Url(DEVICE_ID_BYTES));
         return call(session, "bondy.ticket.issue", Payload.of(List.of(), keywords))
+                .thenApply(result -> result.decode(request.exchange().openDecodeBudget()))
                 .thenApply(result -> Dict.copyOf((Map<?, ?>) result.args().getFirst()))
                 .thenApply(
                         issued ->

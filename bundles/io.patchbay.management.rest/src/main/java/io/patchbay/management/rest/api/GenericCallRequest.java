@@ -2,12 +2,16 @@ package io.patchbay.management.rest.api;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -47,14 +51,19 @@ record GenericCallRequest(Uri procedure, Dict options, Payload payload) {
         }
     }
 
-    CompletionStage<HttpResponse> execute(LocalSession session) {
-        return session.call(procedure, options, payload).thenApply(GenericCallRequest::response);
+    CompletionStage<HttpResponse> execute(LocalSession session, HttpExchange exchange) {
+        return session.call(procedure, options, payload)
+                .thenApply(result -> response(result, exchange));
     }
 
-    private static HttpResponse response(Payload result) {
-        var body = new LinkedHashMap<String, Object>();
-        body.put("args", result.args());
-        body.put("kwargs", result.kwargs());
-        return JsonResponse.of(200, body);
+    private static HttpResponse response(Payload payload, HttpExchange exchange) {
+        try (DecodeBudget budget = exchange.openDecodeBudget()) {
+            DecodedPayload result = payload.decode(budget);
+            var body = new LinkedHashMap<String, Object>();
+            body.put("args", result.args());
+            body.put("kwargs", result.kwargs());
+            Json.chargeOutput(body, budget);
+            return JsonResponse.of(200, body);
+        }
     }
 }
