@@ -1,8 +1,5 @@
 package io.patchbay.itests.architecture;
 
-
-
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;

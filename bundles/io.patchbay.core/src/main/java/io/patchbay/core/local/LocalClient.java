@@ -7,6 +7,8 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.support.client.WampClient;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
@@ -68,12 +70,14 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+    private final RealmMemory realmMemory;
     private int pauses;
     private volatile boolean hasEnded;
 
     /** Creates a client. Its requests are queued on the event loop behind the join. Thread-safe. */
     LocalClient(RouterHost host, EventLoopExecutor loop, Realm realm, ClientInfo info) {
         super(host, loop, realm, info);
+        realmMemory = realm.policy().memory();
         client.open(session.id(), this::sendToRouter);
     }
 
@@ -445,11 +449,27 @@ final class LocalClient extends InProcessSession implements LocalSession {
             CompletionStage<Payload> response = handler.onCall(details, payload);
             client.addInvocation(request, options -> response.toCompletableFuture().cancel(false));
             response.whenComplete(
-                    (result, failure) ->
-                            session.loop().execute(() -> respond(request, bytes, result, failure)));
+                    (result, failure) -> queueResponse(request, bytes, result, failure));
         } catch (RuntimeException e) {
             respond(request, bytes, null, e);
         }
+    }
+
+    /** Charges the response while it waits for the loop, because its handler no longer does. */
+    private void queueResponse(
+            long request, long bytes, @Nullable Payload result, @Nullable Throwable failure) {
+        Payload payload =
+                WampException.unwrap(failure) instanceof WampException error
+                        ? error.payload()
+                        : result;
+        MemoryAccount memory = realmMemory.input().openUnsheddable("a queued response");
+        memory.reserve(payload == null ? 0 : payload.heapSize());
+        session.loop()
+                .execute(
+                        () -> {
+                            memory.close();
+                            respond(request, bytes, result, failure);
+                        });
     }
 
     private void respond(

@@ -12,8 +12,10 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -138,6 +140,26 @@ class LocalHandshakeClientTest {
 
         assertThat(session.whenClosed().toCompletableFuture()).isCompleted();
         assertThat(session.reserveMemory(1)).isFalse();
+    }
+
+    @Test
+    void chargesResponseWhileItWaitsForTheLoop() {
+        LocalSession session = join("anonymous", "").join();
+        MemoryBudget memory = kit.realm().policy().memory().input();
+        Uri procedure = Uri.of("com.example.download");
+        var response = new CompletableFuture<Payload>();
+        session.register(procedure, Dict.EMPTY, (details, payload) -> response);
+        kit.settle();
+        session.call(procedure, Dict.EMPTY, Payload.EMPTY);
+        kit.settle();
+
+        response.complete(Payload.of("x".repeat(100_000)));
+
+        assertThat(memory.used()).isGreaterThan(100_000);
+        kit.settle();
+        assertThat(memory.used()).isZero();
+        session.close();
+        kit.settle();
     }
 
     private CompletableFuture<Identity> authenticate(String signature) {
