@@ -219,6 +219,7 @@ class PerUserGrantTest {
         "todo.{authid}, prefix, longer names",
         "todo.user_{authid}., prefix, whole component",
         "todo.{authid}{authid}, exact, whole component",
+        "todo.{authid}.{authid}, exact, at most one {authid}",
         "todo.{user}., prefix, no braces",
         "{authid}., prefix, reserved",
         "com.{authid}., prefix, reserved",
@@ -233,6 +234,20 @@ class PerUserGrantTest {
                         Map.of("permissions", List.of("wamp.call"), "uri", uri, "match", match));
 
         assertThatThrownBy(() -> GrantRecord.validateNew(grant)).hasMessageContaining(error);
+    }
+
+    @Test
+    void rejectsExplanationOfOverlongResource() {
+        Map<String, Object> arguments =
+                Map.of(
+                        "authid",
+                        "joe",
+                        "permission",
+                        "wamp.call",
+                        "resource",
+                        "a".repeat(Uri.MAX_LENGTH + 1));
+
+        assertThat(node.call(joe, "rbac.explain", arguments)).isEmpty();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.patchbay.security.operation.Rejections.notFound;
 import static io.patchbay.security.procedure.SourceAndGrantProcedures.invalid;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.SessionPermissions;
@@ -25,6 +26,7 @@ import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import java.net.InetAddress;
@@ -52,7 +54,7 @@ record AuthorizeProcedure(
     /** Responds with whether the permission is granted. The context is the last argument. */
     CompletionStage<Payload> execute() {
         String permission = permission();
-        Uri resource = Uri.of(call.stringArg("resource"));
+        Uri resource = resource();
         Dict context = context(call.has(CONTEXT) ? call.dictArg(CONTEXT) : Map.of());
         MatchPolicy match = match(context, resource);
         Optional<Identity> identity = identity(context, PrincipalNames.ANONYMOUS);
@@ -64,7 +66,7 @@ record AuthorizeProcedure(
     /** Responds with the decision and its reason. The keyword arguments are the context. */
     CompletionStage<Payload> explain() {
         String permission = permission();
-        Uri resource = Uri.of(call.stringArg("resource"));
+        Uri resource = resource();
         Dict context = context(call.keywords());
         MatchPolicy match = match(context, resource);
         var report = new PermissionReport(security, call.stringArg("authid"), permission, resource);
@@ -94,6 +96,17 @@ record AuthorizeProcedure(
             throw invalid("permission", permission, "a URI such as wamp.call");
         }
         return GrantRecord.decidingPermission(permission);
+    }
+
+    /** Limits the length as for a request, because the resource is compared with every grant. */
+    private Uri resource() {
+        String resource = call.stringArg("resource");
+        if (resource.length() > Uri.MAX_LENGTH) {
+            throw ManagementError.exception(
+                    WampError.INVALID_ARGUMENT,
+                    "the resource exceeds the limit of " + Uri.MAX_LENGTH + " characters");
+        }
+        return Uri.of(resource);
     }
 
     private static Payload toResult(boolean isGranted, String permission, Uri resource) {

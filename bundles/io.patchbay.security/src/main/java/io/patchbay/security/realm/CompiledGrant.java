@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param actions a bit mask indexed by {@link io.patchbay.api.permission.Action#ordinal}
  * @param customPermissions the permissions that do not correspond to an action
  * @param source the stored grant, or {@code null} for an implicit one
- * @param perUser the pattern if {@link #forUser} must be applied first, otherwise {@code null}
+ * @param perUser the pattern if it has a placeholder (see {@link RequestedUri}), otherwise {@code
+ *     null}
  */
 record CompiledGrant(
         boolean denies,
@@ -52,31 +53,10 @@ record CompiledGrant(
                 AuthidPattern.of(record.uri(), record.match()).orElse(null));
     }
 
-    /** Returns this grant with a user's URI component in place of the placeholder, if any. */
-    CompiledGrant forUser(String component) {
-        return perUser == null || component.isEmpty()
-                ? this
-                : new CompiledGrant(
-                        denies,
-                        actions,
-                        customPermissions,
-                        perUser.expand(component),
-                        match,
-                        source,
-                        null);
-    }
-
-    /** Like {@code forUser(component).covers(candidate)}, but fast for unrelated URIs. */
-    boolean coversForUser(String component, Uri candidate) {
-        return perUser != null
-                && candidate.toString().startsWith(perUser.prefix())
-                && match.matches(perUser.expand(component), candidate);
-    }
-
-    /** Returns whether this grant allows all, or denies any, of the URIs that a pattern matches. */
-    boolean decides(String permission, Uri pattern, MatchPolicy policy) {
-        return hasPermission(permission)
-                && (denies ? intersects(pattern, policy) : covers(pattern, policy));
+    /** Returns whether this grant allows all, or denies any, of the URIs that a request matches. */
+    boolean decides(RequestedUri request) {
+        Uri pattern = request.forGrant(this);
+        return denies ? intersects(pattern, request.match()) : covers(pattern, request.match());
     }
 
     boolean hasPermission(String permission) {

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -21,13 +20,15 @@ final class CompiledPermissions {
     /** Permissions that allow nothing. */
     static final CompiledPermissions NONE = new CompiledPermissions(List.of());
 
-    private static final int FALLBACK_CACHE_SIZE = 8;
+    /** Minimal, because every session may have its own role set. */
+    private static final int FALLBACK_CACHE_SIZE = 2;
+
     private static final int MIN_CACHE_SIZE = 64;
     private static final int MAX_CACHE_SIZE = 4096;
     private static final int MAX_CACHED_URI_LENGTH = 128;
 
-    private final List<GrantIndex> active;
-    private final List<GrantIndex> inactive;
+    private final RoleIndexes active;
+    private final RoleIndexes inactive;
     private final int globalActions;
     private final boolean hasPerUserGrants;
 
@@ -43,7 +44,10 @@ final class CompiledPermissions {
     private record CacheEntry(Uri uri, int effects) {}
 
     CompiledPermissions(List<CompiledGrant> grants) {
-        this(List.of(new GrantIndex(grants)), List.of(), size -> true);
+        this(
+                new RoleIndexes(GrantTable.EMPTY, GrantTable.EMPTY, new GrantIndex(grants)),
+                new RoleIndexes(GrantTable.EMPTY, GrantTable.EMPTY),
+                size -> true);
     }
 
     /**
@@ -51,10 +55,9 @@ final class CompiledPermissions {
      * @param inactive the grants of the other roles, of which only denials apply
      * @param cacheBudget reserves a number of cache entries, or returns {@code false}
      */
-    CompiledPermissions(
-            List<GrantIndex> active, List<GrantIndex> inactive, IntPredicate cacheBudget) {
-        this.active = List.copyOf(active);
-        this.inactive = List.copyOf(inactive);
+    CompiledPermissions(RoleIndexes active, RoleIndexes inactive, IntPredicate cacheBudget) {
+        this.active = active;
+        this.inactive = inactive;
         this.globalActions = GrantIndex.allowedActions(combine(GrantIndex::globalEffects));
         this.hasPerUserGrants =
                 Stream.concat(active.stream(), inactive.stream())
@@ -89,36 +92,22 @@ final class CompiledPermissions {
 
     /** Returns the combined effects of all roles. */
     private int combine(ToIntFunction<GrantIndex> effectsOf) {
-        int effects = 0;
-        for (GrantIndex index : active) {
-            effects |= effectsOf.applyAsInt(index);
-        }
-        for (GrantIndex index : inactive) {
-            effects |= GrantIndex.denials(effectsOf.applyAsInt(index));
-        }
-        return effects;
+        return active.combine(effectsOf) | GrantIndex.denials(inactive.combine(effectsOf));
     }
 
-    /** Returns the applicable grants, with the user's name in their patterns. */
-    List<CompiledGrant> grants(Predicate<CompiledGrant> filter) {
+    /** Returns the applicable grants. */
+    Stream<CompiledGrant> grants() {
         return Stream.concat(
                         active.stream().flatMap(index -> index.grants().stream()),
                         inactive.stream()
                                 .flatMap(index -> index.grants().stream())
                                 .filter(CompiledGrant::denies))
-                .filter(grant -> grant.perUser() == null || !user.isEmpty())
-                .map(grant -> grant.forUser(user))
-                .filter(filter)
-                .toList();
+                .filter(grant -> grant.perUser() == null || !user.isEmpty());
     }
 
     /** Returns the URI component that replaces {@code {authid}}, or an empty string. */
     String user() {
         return user;
-    }
-
-    int roleCount() {
-        return active.size() + inactive.size();
     }
 
     /** Returns whether the action is allowed on every URI that the URI or pattern matches. */
@@ -137,26 +126,25 @@ final class CompiledPermissions {
     }
 
     /** Returns the grants that decide a permission on a URI or pattern, in no particular order. */
-    List<CompiledGrant> decidingGrants(String permission, Uri uri, MatchPolicy match) {
-        return grants(grant -> grant.decides(permission, uri, match));
+    List<CompiledGrant> decidingGrants(String permission, RequestedUri request) {
+        return grants().filter(grant -> grant.hasPermission(permission) && grant.decides(request))
+                .toList();
     }
 
     private boolean allowsPattern(int bit, Uri pattern, MatchPolicy match) {
-        boolean isGranted = false;
-        for (CompiledGrant grant : grants(each -> (each.actions() & bit) != 0)) {
-            if (!grant.denies()) {
-                isGranted = isGranted || grant.covers(pattern, match);
-            } else if (grant.intersects(pattern, match)) {
-                return false;
-            }
-        }
-        return isGranted;
+        var request = new RequestedUri(pattern, match, user);
+        int effects =
+                grants().filter(grant -> (grant.actions() & bit) != 0 && grant.decides(request))
+                        .mapToInt(GrantIndex::effectOf)
+                        .reduce(0, GrantIndex::union);
+        return (GrantIndex.allowedActions(effects) & bit) != 0;
     }
 
     private int allowedActions(Uri uri) {
         int effects = sharedEffects(uri);
-        if (!user.isEmpty()) {
-            effects |= combine(index -> index.perUserEffects(user, uri));
+        if (!user.isEmpty() && uri.toString().contains(user)) {
+            var request = new RequestedUri(uri, MatchPolicy.EXACT, user);
+            effects |= combine(index -> index.perUserEffects(request));
         }
         return GrantIndex.allowedActions(effects);
     }

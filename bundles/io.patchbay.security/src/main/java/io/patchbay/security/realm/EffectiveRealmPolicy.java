@@ -20,10 +20,8 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,19 +51,14 @@ public final class EffectiveRealmPolicy {
     private static final GrantIndex IMPLICIT_GRANTS = new GrantIndex(CompiledGrant.IMPLICIT_GRANTS);
 
     private final RealmSnapshot state;
-    private final List<GrantRecord> prototypeGrants;
+
+    /** The prototype's records, or none. Not copied, because any number of realms inherit them. */
+    private final RealmSnapshot parent;
+
     private final InheritableSettings settings;
     private final RealmRules rules;
-    private final GroupMembershipGraph groups;
-
-    /** Includes the memberships in cycles, which pass on denials but no permissions. */
-    private final GroupMembershipGraph groupsForDenials;
-
-    private final Map<String, List<CompiledGrant>> grants = new HashMap<>();
-    private final List<SourceRecord> sources = new ArrayList<>();
     private final Map<String, Uri> roleAuthorizers = new TreeMap<>();
     private final Map<RoleSet, CompiledPermissions> permissionsCache = new ConcurrentHashMap<>();
-    private final Map<String, GrantIndex> indexes = new ConcurrentHashMap<>();
     private final AtomicInteger cachedWeight = new AtomicInteger();
     private final AtomicLong cachedUris = new AtomicLong();
     private volatile @Nullable KeyRing keys;
@@ -73,7 +66,10 @@ public final class EffectiveRealmPolicy {
 
     EffectiveRealmPolicy(RealmSnapshot state, @Nullable RealmSnapshot prototype) {
         this.state = state;
-        this.prototypeGrants = prototype == null ? List.of() : prototype.grants();
+        this.parent =
+                prototype == null
+                        ? RealmSnapshot.of(state.realm(), List.of(), List.of(), List.of())
+                        : prototype;
         InheritableSettings defaults = InheritableSettings.defaults(state.realm().uri());
         InheritableSettings inherited =
                 prototype == null
@@ -87,36 +83,9 @@ public final class EffectiveRealmPolicy {
                         ? own
                         : own.withQuotas(
                                 own.quotas().withFallback(prototype.realm().rules().quotas()));
-        var allGroups = new HashMap<String, GroupRecord>();
-        sources.addAll(state.sources());
-        if (prototype != null) {
-            inherit(prototype, allGroups);
-        }
-        if (isSecured()) {
-            // The realm file, the prototype or a merge can enable security without removing them.
-            sources.removeIf(SourceRecord::requiresDisabledSecurity);
-        }
-        allGroups.putAll(state.groups());
-        roleAuthorizers.putAll(state.realm().dynamicAuth().roleAuthorizers());
-        this.groupsForDenials = new GroupMembershipGraph(new HashMap<>(allGroups));
-        if (prototype != null) {
-            allGroups.putAll(GroupMembershipGraph.withoutCycles(prototype.groups()));
-        }
-        allGroups.putAll(GroupMembershipGraph.withoutCycles(state.groups()));
-        this.groups = new GroupMembershipGraph(allGroups);
-        state.grants().forEach(this::addGrant);
-    }
-
-    private void inherit(RealmSnapshot prototype, Map<String, GroupRecord> allGroups) {
-        allGroups.putAll(prototype.groups());
         // Inherited grants must stay subject to the authorizers that restrict them.
-        roleAuthorizers.putAll(prototype.realm().dynamicAuth().roleAuthorizers());
-        prototype.sources().stream()
-                .filter(source -> source.username().equals(PrincipalNames.ALL))
-                .forEach(sources::add);
-        prototype.grants().stream()
-                .filter(grant -> isInherited(grant.role()))
-                .forEach(this::addGrant);
+        roleAuthorizers.putAll(parent.realm().dynamicAuth().roleAuthorizers());
+        roleAuthorizers.putAll(state.realm().dynamicAuth().roleAuthorizers());
     }
 
     /**
@@ -127,11 +96,6 @@ public final class EffectiveRealmPolicy {
         return role.startsWith(RoleNameFormat.GROUP_PREFIX)
                 ? !state.groups().containsKey(role.substring(RoleNameFormat.GROUP_PREFIX.length()))
                 : !role.startsWith(RoleNameFormat.USER_PREFIX);
-    }
-
-    private void addGrant(GrantRecord grant) {
-        grants.computeIfAbsent(grant.role(), role -> new ArrayList<>())
-                .add(CompiledGrant.of(grant));
     }
 
     /** Returns a policy for the same realm that rejects all joins and has no grants. */
@@ -148,7 +112,7 @@ public final class EffectiveRealmPolicy {
     /** Returns the realm that stores a grant of this policy: this realm or its prototype. */
     public Uri definingRealm(GrantRecord grant) {
         RealmRecord realm = state.realm();
-        return !prototypeGrants.contains(grant) || state.grants().contains(grant)
+        return !parent.contains(grant) || state.contains(grant)
                 ? realm.uri()
                 : Objects.requireNonNullElse(realm.prototypeUri(), realm.uri());
     }
@@ -203,7 +167,7 @@ public final class EffectiveRealmPolicy {
             return List.of();
         }
         var roles = new HashSet<>(activeRoles.get());
-        roles.addAll(groups.expand(roles));
+        roles.addAll(expandGroups(roles));
         return roleAuthorizers.entrySet().stream()
                 .filter(entry -> roles.contains(entry.getKey()))
                 .map(Map.Entry::getValue)
@@ -288,7 +252,13 @@ public final class EffectiveRealmPolicy {
      */
     private Stream<SourceRecord> sourcesFor(ConnectionInfo connection) {
         InetAddress address = connection.address().orElseGet(InetAddress::getLoopbackAddress);
-        return sources.stream()
+        Stream<SourceRecord> inherited =
+                parent.sources().stream()
+                        .filter(source -> source.username().equals(PrincipalNames.ALL));
+        // The realm file, the prototype or a merge can enable security without removing sources.
+        boolean isSecured = isSecured();
+        return Stream.concat(state.sources().stream(), inherited)
+                .filter(source -> !(isSecured && source.requiresDisabledSecurity()))
                 .filter(source -> source.cidr().contains(address))
                 .filter(
                         source ->
@@ -298,7 +268,7 @@ public final class EffectiveRealmPolicy {
 
     /** Returns the given groups and their transitive parents, ignoring unknown groups. */
     public Set<String> expandGroups(Collection<String> names) {
-        return groups.expand(names);
+        return GroupMembershipGraph.expand(names, this::group);
     }
 
     /**
@@ -312,14 +282,21 @@ public final class EffectiveRealmPolicy {
 
     /** Returns the named group, or {@code null} if it does not exist. */
     @Nullable GroupRecord group(String name) {
-        return groups.groups().get(name);
+        GroupRecord own = state.acyclicGroups().get(name);
+        return own == null ? parent.acyclicGroups().get(name) : own;
+    }
+
+    /** Includes the memberships in cycles, which pass on denials but no permissions. */
+    private @Nullable GroupRecord groupForDenials(String name) {
+        GroupRecord own = state.groups().get(name);
+        return own == null ? parent.groups().get(name) : own;
     }
 
     /** Returns the permissions of a user with the given active groups and memberships. */
     CompiledPermissions permissions(
             String username, Collection<String> activeGroups, Collection<String> memberGroups) {
         String role = RoleNameFormat.user(username);
-        boolean isNamed = grants.containsKey(role);
+        boolean isNamed = state.grantTable().role(role) != null;
         return permissions(
                 RoleSet.of(isNamed ? username : "", known(activeGroups), known(memberGroups)));
     }
@@ -327,7 +304,7 @@ public final class EffectiveRealmPolicy {
     /** Returns this policy's own strings, so that cached role sets retain no others. */
     private List<String> known(Collection<String> names) {
         return names.stream()
-                .map(groups.groups()::get)
+                .map(this::group)
                 .filter(Objects::nonNull)
                 .map(GroupRecord::name)
                 .toList();
@@ -339,8 +316,7 @@ public final class EffectiveRealmPolicy {
             return cached;
         }
         CompiledPermissions compiled = permissionsCache.computeIfAbsent(roles, this::compile);
-        int roleCount =
-                compiled.roleCount() + roles.activeGroups().size() + roles.memberGroups().size();
+        int roleCount = roles.activeGroups().size() + roles.memberGroups().size();
         if (cachedWeight.addAndGet(ROLE_SET_WEIGHT + roleCount) > MAX_CACHED_WEIGHT) {
             cachedWeight.set(0);
             permissionsCache.clear();
@@ -352,44 +328,40 @@ public final class EffectiveRealmPolicy {
         if (isMaster() && roles.base().equals(PrincipalNames.ANONYMOUS)) {
             return CompiledPermissions.NONE;
         }
-        var active = new ArrayList<>(List.of(IMPLICIT_GRANTS));
+        var active = new RoleIndexes(state.grantTable(), parent.grantTable(), IMPLICIT_GRANTS);
         collect(roles.base(), active);
         collect(RoleNameFormat.user(roles.user()), active);
-        Set<String> activeGroups = groups.expand(roles.activeGroups());
+        Set<String> activeGroups = expandGroups(roles.activeGroups());
         activeGroups.forEach(name -> collect(RoleNameFormat.group(name), active));
-        var inactive = new ArrayList<GrantIndex>();
-        groupsForDenials.expand(roles.memberGroups()).stream()
+        var inactive = new RoleIndexes(state.grantTable(), parent.grantTable());
+        GroupMembershipGraph.expand(roles.memberGroups(), this::groupForDenials).stream()
                 .filter(name -> !activeGroups.contains(name))
                 .forEach(name -> collect(RoleNameFormat.group(name), inactive));
         return new CompiledPermissions(
                 active, inactive, size -> cachedUris.addAndGet(size) <= MAX_CACHED_URIS);
     }
 
-    private void collect(String role, List<GrantIndex> target) {
-        List<CompiledGrant> ofRole = grants.get(role);
-        if (ofRole != null) {
-            target.add(indexes.computeIfAbsent(role, unused -> new GrantIndex(ofRole)));
-        }
+    private void collect(String role, RoleIndexes target) {
+        target.add(role, isInherited(role));
     }
 
     /** Returns how the grants decide a request of an identity with the given permissions. */
     GrantEvaluation evaluate(
             CompiledPermissions granted, String permission, Uri uri, MatchPolicy match) {
+        var request = new RequestedUri(uri, match, granted.user());
         GrantEvaluation evaluation =
                 GrantEvaluation.of(
-                        isSecured(),
-                        granted.decidingGrants(permission, uri, match),
-                        granted.user());
+                        isSecured(), granted.decidingGrants(permission, request), granted.user());
         if (evaluation.outcome() != GrantEvaluation.Outcome.NO_GRANT) {
             return evaluation;
         }
         Stream<CompiledGrant> all =
-                grants.values().stream()
-                        .flatMap(List::stream)
-                        .map(grant -> grant.forUser(granted.user()));
+                Stream.concat(
+                                parent.grantTable().roles().filter(role -> isInherited(role.name)),
+                                state.grantTable().roles())
+                        .flatMap(role -> role.grants.stream());
         NearestGrant nearest =
-                NearestGrant.find(all, granted.grants(grant -> true), permission, uri, match)
-                        .orElse(null);
+                NearestGrant.find(all, granted.grants(), permission, request).orElse(null);
         return new GrantEvaluation(evaluation.outcome(), List.of(), nearest, granted.user());
     }
 

@@ -26,8 +26,8 @@ final class GrantIndex {
 
     private final List<CompiledGrant> grants;
 
-    /** The grants that contain the user's name, which an index shared by all users cannot hold. */
-    private final List<CompiledGrant> perUserGrants = new ArrayList<>(0);
+    /** The grants with {@code {authid}}, by the position of that component. */
+    private final Map<Integer, GrantIndex> perUser = new TreeMap<>();
 
     private final int globalEffects;
     private final Map<Uri, Integer> exact = new HashMap<>();
@@ -37,14 +37,24 @@ final class GrantIndex {
     private final @Nullable Node wildcards;
 
     GrantIndex(List<CompiledGrant> grants) {
+        this(grants, false);
+    }
+
+    /**
+     * @param isLiteral whether to index the placeholder like any other component
+     */
+    private GrantIndex(List<CompiledGrant> grants, boolean isLiteral) {
+        var byPosition = new HashMap<Integer, List<CompiledGrant>>();
         var byPrefix = new TreeMap<String, Integer>();
         Node root = null;
         int denials = 0;
         for (CompiledGrant grant : grants) {
             int effect = effectOf(grant);
             denials |= denials(effect);
-            if (grant.perUser() != null) {
-                perUserGrants.add(grant);
+            if (!isLiteral && grant.perUser() != null) {
+                byPosition
+                        .computeIfAbsent(grant.perUser().position(), key -> new ArrayList<>())
+                        .add(grant);
                 continue;
             }
             switch (grant.match()) {
@@ -56,6 +66,7 @@ final class GrantIndex {
                 }
             }
         }
+        byPosition.forEach((position, group) -> perUser.put(position, new GrantIndex(group, true)));
         this.grants = grants;
         globalEffects = byPrefix.getOrDefault("", 0) | denials;
         wildcards = root;
@@ -68,11 +79,11 @@ final class GrantIndex {
         }
     }
 
-    private static int effectOf(CompiledGrant grant) {
+    static int effectOf(CompiledGrant grant) {
         return grant.denies() ? grant.actions() << DENY_SHIFT : grant.actions();
     }
 
-    private static int union(int first, int second) {
+    static int union(int first, int second) {
         return first | second;
     }
 
@@ -101,14 +112,14 @@ final class GrantIndex {
     }
 
     boolean hasPerUserGrants() {
-        return !perUserGrants.isEmpty();
+        return !perUser.isEmpty();
     }
 
     /** Returns the combined effects of the per-user grants that match a URI for one user. */
-    int perUserEffects(String component, Uri uri) {
+    int perUserEffects(RequestedUri request) {
         int effects = 0;
-        for (CompiledGrant grant : perUserGrants) {
-            effects |= grant.coversForUser(component, uri) ? effectOf(grant) : 0;
+        for (Map.Entry<Integer, GrantIndex> entry : perUser.entrySet()) {
+            effects |= entry.getValue().effects(request.forPosition(entry.getKey()));
         }
         return effects;
     }

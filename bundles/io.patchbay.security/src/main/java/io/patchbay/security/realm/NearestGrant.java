@@ -2,7 +2,6 @@ package io.patchbay.security.realm;
 
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.wamp.MatchPolicy;
-import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,17 +30,16 @@ public record NearestGrant(
                     .thenComparing(nearest -> !nearest.isOwn);
 
     /**
-     * @param all the grants of the realm, with the identity's name in their patterns if it is known
+     * @param all the grants of the realm
      * @param own those that apply to the identity
      */
     static Optional<NearestGrant> find(
             Stream<CompiledGrant> all,
-            List<CompiledGrant> own,
+            Stream<CompiledGrant> own,
             String permission,
-            Uri uri,
-            MatchPolicy match) {
+            RequestedUri request) {
         Set<GrantRecord> applicable = Collections.newSetFromMap(new IdentityHashMap<>());
-        own.stream().map(CompiledGrant::source).filter(Objects::nonNull).forEach(applicable::add);
+        own.map(CompiledGrant::source).filter(Objects::nonNull).forEach(applicable::add);
         return all.filter(grant -> !grant.denies())
                 .map(
                         grant ->
@@ -49,14 +47,13 @@ public record NearestGrant(
                                         grant,
                                         applicable.contains(grant.source()),
                                         permission,
-                                        uri,
-                                        match))
+                                        request))
                 .filter(candidate -> candidate.differences.size() <= MAX_DIFFERENCES)
                 .min(DISTANCE);
     }
 
     private static NearestGrant compare(
-            CompiledGrant grant, boolean isOwn, String permission, Uri uri, MatchPolicy match) {
+            CompiledGrant grant, boolean isOwn, String permission, RequestedUri request) {
         var differences = new ArrayList<String>();
         if (!isOwn) {
             differences.add("is for a role that the session does not have");
@@ -64,16 +61,16 @@ public record NearestGrant(
         if (!grant.hasPermission(permission)) {
             differences.add("is for another permission");
         }
-        if (!grant.covers(uri, match)) {
+        if (!grant.decides(request)) {
             differences.add(
-                    match == MatchPolicy.EXACT
+                    request.match() == MatchPolicy.EXACT
                             ? "does not match the URI"
                             : "does not cover the whole pattern");
         }
         return new NearestGrant(
                 Objects.requireNonNull(grant.source()),
                 differences,
-                GrantRecord.commonPrefixLength(grant.uri(), uri),
+                request.commonPrefixLength(grant),
                 isOwn);
     }
 }

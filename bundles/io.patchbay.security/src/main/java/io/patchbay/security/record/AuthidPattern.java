@@ -3,6 +3,7 @@ package io.patchbay.security.record;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,16 +11,18 @@ import java.util.stream.Stream;
  * The pattern of a grant in which {@code {authid}} stands for the name of the session's user. The
  * name is always exactly one component, and different names give different components. Immutable.
  *
- * @param prefix the text before the first placeholder or wildcard
+ * @param position the index of the only component that is the placeholder
  */
-public record AuthidPattern(String text, String prefix) {
+public record AuthidPattern(String text, int position) {
     public static final String PLACEHOLDER = "{authid}";
 
     /** Returns the pattern, or empty if the URI has no placeholder or uses it incorrectly. */
     public static Optional<AuthidPattern> of(Uri uri, MatchPolicy match) {
         String text = uri.toString();
         return text.contains(PLACEHOLDER) && findMistake(uri, match).isEmpty()
-                ? Optional.of(new AuthidPattern(text, literalPrefix(text)))
+                ? Optional.of(
+                        new AuthidPattern(
+                                text, List.of(text.split("\\.", -1)).indexOf(PLACEHOLDER)))
                 : Optional.empty();
     }
 
@@ -28,6 +31,9 @@ public record AuthidPattern(String text, String prefix) {
         String text = uri.toString();
         if (!Stream.of(text.split("\\.", -1)).allMatch(AuthidPattern::isValidComponent)) {
             return Optional.of("no braces except in " + PLACEHOLDER + " as a whole component");
+        }
+        if (text.indexOf(PLACEHOLDER) != text.lastIndexOf(PLACEHOLDER)) {
+            return Optional.of("at most one " + PLACEHOLDER);
         }
         if (match == MatchPolicy.PREFIX && text.endsWith(PLACEHOLDER)) {
             return Optional.of(

@@ -7,8 +7,8 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
+import java.nio.CharBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -102,9 +102,19 @@ public record GrantRecord(
         return (long) roles * Math.max(1, permissions) * resources(grant).size();
     }
 
-    /** Parses the output of {@link #toJson}. */
+    /**
+     * Parses the output of {@link #toJson}. Rejects an incorrect placeholder, with which a denial
+     * would silently match nothing.
+     */
     public static GrantRecord readStored(ConfigReader grant) {
-        return read(grant, ConfigReader::asString).get(0);
+        GrantRecord stored = read(grant, ConfigReader::asString).get(0);
+        if (stored.uri.toString().contains(AuthidPattern.PLACEHOLDER)) {
+            Optional<String> expected = AuthidPattern.findMistake(stored.uri, stored.match);
+            if (expected.isPresent()) {
+                throw grant.invalid("uri", expected.get());
+            }
+        }
+        return stored;
     }
 
     /**
@@ -244,8 +254,7 @@ public record GrantRecord(
 
     /** Returns the number of leading characters that two URIs share. */
     public static int commonPrefixLength(Uri first, Uri second) {
-        int length =
-                Arrays.mismatch(first.toString().toCharArray(), second.toString().toCharArray());
+        int length = CharBuffer.wrap(first.toString()).mismatch(CharBuffer.wrap(second.toString()));
         return length < 0 ? Integer.MAX_VALUE : length;
     }
 

@@ -1,5 +1,7 @@
 package io.patchbay.security.record;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /**
  * The membership graph of nested groups.
@@ -23,10 +26,16 @@ import java.util.function.BiPredicate;
 public record GroupMembershipGraph(Map<String, GroupRecord> groups) {
     /** Returns the given groups and their transitive parents, ignoring unknown groups. */
     public Set<String> expand(Collection<String> names) {
+        return expand(names, groups::get);
+    }
+
+    /** Like {@link #expand(Collection)}, with a function that looks up the groups. */
+    public static Set<String> expand(
+            Collection<String> names, Function<String, @Nullable GroupRecord> lookup) {
         var visited = new HashSet<String>();
         Deque<String> pending = new ArrayDeque<>(names);
         while (!pending.isEmpty()) {
-            GroupRecord group = groups.get(pending.pop());
+            GroupRecord group = lookup.apply(pending.pop());
             if (group != null && visited.add(group.name())) {
                 pending.addAll(group.groups());
             }

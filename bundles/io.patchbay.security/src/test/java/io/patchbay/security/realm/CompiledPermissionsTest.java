@@ -2,7 +2,10 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+
 import io.patchbay.api.permission.Action;
+import io.patchbay.security.record.GrantRecord;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -11,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 class CompiledPermissionsTest {
@@ -94,6 +100,81 @@ class CompiledPermissionsTest {
                         .isEqualTo(expected);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "EXACT, a.{authid}",
+        "EXACT, a.{authid}.ab",
+        "EXACT, a.ab.{authid}",
+        "PREFIX, a.{authid}.",
+        "PREFIX, a.{authid}.a",
+        "PREFIX, a.ab.{authid}.",
+        "WILDCARD, a..{authid}",
+        "WILDCARD, a.{authid}.",
+        "WILDCARD, a.{authid}..ab"
+    })
+    void perUserGrantDecidesLikeItsExpansion(MatchPolicy match, String pattern) {
+        List<Uri> requests =
+                uris(List.of("", "a", "ab", "abc", "{", "{authid}")).stream()
+                        .flatMap(uri -> Stream.of(uri, Uri.of("a." + uri)))
+                        .toList();
+        for (String user : List.of("a", "ab", "{authid}")) {
+            for (boolean denies : List.of(false, true)) {
+                var base = grant(denies ? Action.CALL : Action.PUBLISH, "", MatchPolicy.PREFIX);
+                var expansion =
+                        new CompiledGrant(
+                                denies,
+                                1 << Action.CALL.ordinal(),
+                                Uri.of(pattern.replace("{authid}", user)),
+                                match);
+                var expected = new CompiledPermissions(List.of(base, expansion));
+                var actual =
+                        new CompiledPermissions(List.of(base, stored(denies, pattern, match)))
+                                .forUser(user);
+                for (MatchPolicy policy : MatchPolicy.values()) {
+                    assertThat(requests)
+                            .as("%s requests of %s, denies: %s", policy, user, denies)
+                            .allMatch(
+                                    uri ->
+                                            actual.isAllowed(Action.CALL, uri, policy)
+                                                    == expected.isAllowed(
+                                                            Action.CALL, uri, policy));
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void allocatesNothingPerGrantOfUser(MatchPolicy policy) {
+        int count = 5_000;
+        String user = "%".repeat(254);
+        var permissions =
+                new CompiledPermissions(
+                                IntStream.range(0, count)
+                                        .mapToObj(
+                                                i ->
+                                                        stored(
+                                                                false,
+                                                                "app.{authid}." + i,
+                                                                MatchPolicy.EXACT))
+                                        .toList())
+                        .forUser(user);
+        Uri uri = Uri.of("app." + Uri.toComponent(user) + ".x");
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        assertThat(permissions.isAllowed(Action.CALL, uri, policy)).isFalse();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        permissions.isAllowed(Action.CALL, uri, policy);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8L * count);
+    }
+
+    private static CompiledGrant stored(boolean denies, String uri, MatchPolicy match) {
+        return CompiledGrant.of(
+                new GrantRecord(
+                        "all", denies, new TreeSet<>(List.of("wamp.call")), Uri.of(uri), match));
     }
 
     /** Returns all URIs with two or three of the components. */

@@ -2,16 +2,19 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.authentication.LoginService;
+import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.store.Change;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
@@ -22,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 class UnreadableRecordsTest {
@@ -112,5 +116,23 @@ class UnreadableRecordsTest {
 
         store(RecordId.group(SHOP, "g0").remove());
         assertThat(directory.find(SHOP).orElseThrow().policy().group("g7")).isNotNull();
+    }
+
+    @Test
+    void storedGrantWithTwoPlaceholdersFailsClosed() {
+        Uri uri = Uri.of("app.{authid}.{authid}");
+        var call = new TreeSet<>(List.of("wamp.call"));
+        var allow = new GrantRecord("all", false, call, uri, MatchPolicy.EXACT);
+        var deny = new GrantRecord("all", true, call, uri, MatchPolicy.EXACT);
+
+        store(RecordId.grant(SHOP, allow).put(RecordJsonCodec.write(allow.toJson())));
+        store(RecordId.grant(OTHER, deny).put(RecordJsonCodec.write(deny.toJson())));
+
+        var ann =
+                fixture.security("shop")
+                        .permissions(new Identity("ann", "staff", "jwt", "issuer", Dict.EMPTY));
+        assertThat(List.of(uri, Uri.of("app.ann.ann")))
+                .noneMatch(each -> ann.isAllowed(Action.CALL, each, MatchPolicy.EXACT));
+        assertThat(fixture.directory().find(OTHER)).isEmpty();
     }
 }
