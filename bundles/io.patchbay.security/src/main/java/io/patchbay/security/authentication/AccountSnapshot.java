@@ -12,7 +12,8 @@ import java.util.Optional;
 record AccountSnapshot(StoredRealmSecurity security, String authid, Optional<Account> account) {
 
     static AccountSnapshot of(StoredRealmSecurity security, String authid) {
-        return new AccountSnapshot(security, authid, security.account(authid));
+        return new AccountSnapshot(
+                security, authid, security.account(authid).map(Account::forLogin));
     }
 
     boolean isForUser(String username) {

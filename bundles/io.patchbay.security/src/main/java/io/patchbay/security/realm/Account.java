@@ -83,6 +83,28 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
                 user.revision().nameOwnedSince(), credentialOwner.revision().nameOwnedSince());
     }
 
+    /**
+     * Returns a copy without groups and metadata, whose keys are interned. Any client can make
+     * thousands of pending logins hold the same user.
+     */
+    public Account forLogin() {
+        UserRecord local = forLogin(user);
+        return new Account(local, user.ssoRealmUri() == null ? local : forLogin(credentialOwner));
+    }
+
+    private static UserRecord forLogin(UserRecord user) {
+        return new UserRecord(
+                user.username(),
+                user.isEnabled(),
+                List.of(),
+                user.aliases(),
+                user.authorizedKeys().stream().map(String::intern).toList(),
+                Map.of(),
+                user.ssoRealmUri(),
+                user.passwordHash(),
+                user.revision());
+    }
+
     public String username() {
         return user.username();
     }
