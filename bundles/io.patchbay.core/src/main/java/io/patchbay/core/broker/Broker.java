@@ -256,7 +256,7 @@ public final class Broker {
                     retained,
                     subscriber.subscription.uri(),
                     subscriber,
-                    subscriber.session.permissions());
+                    subscriber.session.permissions().nameOwnedSince());
         } else {
             new RetainedEventReplay(retained, subscriber).start();
         }

@@ -20,15 +20,17 @@ final class RetainedEventReplay {
     private final RouterSession session;
     private final Iterator<Uri> topics;
 
-    /** Those that authorized the subscription, because the realm may be suspended later. */
-    private final SessionPermissions permissions;
+    /**
+     * Kept instead of the permissions, with which a paused replay would retain a replaced policy.
+     */
+    private final long nameOwnedSince;
 
     RetainedEventReplay(RetainedEvents events, Subscriber subscriber) {
         this.events = events;
         this.subscriber = subscriber;
         this.session = subscriber.session;
         this.topics = events.topics();
-        this.permissions = session.permissions();
+        this.nameOwnedSince = session.permissions().nameOwnedSince();
     }
 
     /** Starts the replay unless one is already running for the subscriber. */
@@ -58,28 +60,35 @@ final class RetainedEventReplay {
     private void deliverIfMatching(Uri topic) {
         Subscription subscription = subscriber.subscription;
         if (subscription.match().matches(subscription.uri(), topic)) {
-            deliverLatest(events, topic, subscriber, permissions);
+            deliverLatest(events, topic, subscriber, nameOwnedSince);
         }
     }
 
     /** Delivers the topic's latest retained event for which the session is eligible, if any. */
     static void deliverLatest(
-            RetainedEvents events,
-            Uri topic,
-            Subscriber subscriber,
-            SessionPermissions permissions) {
+            RetainedEvents events, Uri topic, Subscriber subscriber, long nameOwnedSince) {
         if (subscriber.isRelay) {
             deliverToRelay(events, topic, subscriber);
             return;
         }
         RouterSession session = subscriber.session;
         RetainedEvent latest = events.latest(topic, session, session.loop().nanoTime());
-        if (latest != null && !latest.isForPredecessorOf(permissions)) {
+        if (latest != null && !isForPredecessor(latest, session, nameOwnedSince)) {
             var event =
                     EncodedEvent.ofReplay(
                             latest.toEvent(subscriber.subscription), events.encodings());
             session.queue().deliver(event, session, RequestTrace.NONE);
         }
+    }
+
+    private static boolean isForPredecessor(
+            RetainedEvent event, RouterSession session, long nameOwnedSince) {
+        if (event.publishedMicros() / 1000 >= nameOwnedSince) {
+            return false;
+        }
+        // The permissions of a suspended realm or a deleted user no longer know the account.
+        SessionPermissions current = session.permissions();
+        return current.nameOwnedSince() != nameOwnedSince || event.isForPredecessorOf(current);
     }
 
     /** A relay needs the events for all audiences. */

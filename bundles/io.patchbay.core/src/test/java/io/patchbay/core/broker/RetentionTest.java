@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -260,6 +261,26 @@ class RetentionTest {
         }
         assertThat(total).isEqualTo(300);
         assertThat(kit.counters().eventsDropped.sum()).isZero();
+        bob.connection().drain();
+    }
+
+    @Test
+    void pausedReplayDoesNotRetainReplacedPolicy() {
+        for (int i = 0; i < 100; i++) {
+            retain("com.example.n" + i, "x".repeat(30_000));
+        }
+        kit.settle();
+        bob.connection().stall();
+        bob.subscribe("com.example.", GET_PREFIX);
+        var policy =
+                new WeakReference<>(
+                        kit.directory().find(Uri.of(RouterKit.REALM)).orElseThrow().policy());
+
+        kit.realms(RouterKit.OPEN_REALM.replaceFirst("[{]", "{\"description\": \"changed\","));
+        kit.settle();
+        System.gc();
+
+        assertThat(policy.get()).isNull();
         bob.connection().drain();
     }
 
