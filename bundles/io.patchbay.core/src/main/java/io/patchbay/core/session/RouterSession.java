@@ -1,6 +1,7 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -140,6 +141,12 @@ public final class RouterSession implements Session, FlowControlled {
     public void chargeSession() {
 
         long roleBytes = identity.roles().isEmpty() ? 0 : DecodeBudget.sizeOf(identity.roles());
+        // A token lists all its roles, even if the session activates only one.
+        Authentication verified = identity.authentication();
+        List<String> roleLimit = verified == null ? null : verified.roleLimit();
+        if (roleLimit != null && roleLimit.size() > 1) {
+            roleBytes += DecodeBudget.sizeOf(roleLimit);
+        }
         memory.account()
                 .reserve(
                         SessionMemory.SESSION_BYTES
