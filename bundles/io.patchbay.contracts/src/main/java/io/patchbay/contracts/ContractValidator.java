@@ -7,11 +7,15 @@ import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Selector;
 import io.patchbay.api.intercept.Verdict;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.session.WampException;
 import io.patchbay.contracts.PayloadValidator.Violation;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.Ambiguity;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -23,9 +27,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Validates intercepted messages against the catalog. Thread-safe. */
 final class ContractValidator implements MetricSource {
-    /** The error for a caller whose callee has violated the contract. */
-    static final Uri INVALID_RESULT = Uri.of("bondy.error.invalid_result");
-
     private static final Selector ALL_REQUESTS =
             Selector.of(MatchPolicy.PREFIX, "", MessageKind.CALL, MessageKind.PUBLICATION);
 
@@ -78,7 +79,7 @@ final class ContractValidator implements MetricSource {
         return kinds;
     }
 
-    Verdict validate(InterceptedMessage message) {
+    Verdict validate(InterceptedMessage message, @Nullable Ambiguity ambiguity) {
         boolean isResult = message.kind() == MessageKind.RESULT;
         if (isResult && message.isProgress()) {
             return Verdict.accept(); // a contract describes only the final result
@@ -99,6 +100,10 @@ final class ContractValidator implements MetricSource {
         PayloadValidator validator = isResult ? entry.result() : entry.arguments();
         if (validator == null) {
             return Verdict.accept();
+        }
+        if (ambiguity != null) {
+            String problem = ambiguity.describe();
+            return onViolation(message, entry, new Violation(ambiguity.field(), problem, problem));
         }
         return validator
                 .validate(message)
@@ -139,7 +144,7 @@ final class ContractValidator implements MetricSource {
                             summary,
                             subject + violation.detail(),
                             violation);
-            case RESULT, ERROR -> reject(INVALID_RESULT, summary, summary, violation);
+            case RESULT, ERROR -> reject(WampException.INVALID_RESULT, summary, summary, violation);
         };
     }
 

@@ -13,6 +13,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.schema.SchemaCompiler;
 import io.patchbay.api.store.RealmDocuments;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.Ambiguity;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -75,7 +76,13 @@ public final class ContractsComponent
 
     @Override
     public Verdict intercept(InterceptedMessage message) {
-        return validator.validate(message);
+        return validator.validate(message, null);
+    }
+
+    /** Treats the ambiguity as a violation, which only an enforced contract rejects. */
+    @Override
+    public Verdict interceptAmbiguous(InterceptedMessage message, Ambiguity ambiguity) {
+        return validator.validate(message, ambiguity);
     }
 
     @Override

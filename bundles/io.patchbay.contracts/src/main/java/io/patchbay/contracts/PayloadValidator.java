@@ -5,13 +5,7 @@ import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
-import io.patchbay.wamp.format.Format;
-import io.patchbay.wamp.format.ValueReader;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 
 /** The compiled schemas of a payload. Thread-safe. */
@@ -68,59 +62,11 @@ record PayloadValidator(JsonSchema args, JsonSchema kwargs) {
             if (message.isContinuation() && payload.count() == 0) {
                 return Optional.empty(); // only ends a progressive call
             }
-            return findDuplicateKey(message.payload())
-                    .or(() -> first("/args", args, payload.args(), budget))
+            return first("/args", args, payload.args(), budget)
                     .or(() -> first("/kwargs", kwargs, payload.kwargs(), budget));
         } catch (DecodeLimitException e) {
             return Optional.of(Violation.ofPayload("the payload is too large to be validated"));
         }
-    }
-
-    /** Only the last value of a key is decoded, but the receiver gets all and may use another. */
-    private static Optional<Violation> findDuplicateKey(Payload payload) {
-        Format format = payload.format();
-        if (format == null) {
-            return Optional.empty();
-        }
-        ValueReader reader = format.newReader();
-        reader.resetToTail(payload.bytes(), payload.offset(), payload.length(), payload.count());
-        for (String part : List.of("/args", "/kwargs").subList(0, payload.count())) {
-            String pointer = reader.hasNext() ? findDuplicateKey(reader) : null;
-            if (pointer != null) {
-                String field = Violation.printable(part + pointer);
-                String problem = field + " occurs more than once";
-                return Optional.of(new Violation(field, problem, problem));
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Returns the JSON Pointer of the first repeated key in the next value, or {@code null}. */
-    private static @Nullable String findDuplicateKey(ValueReader reader) {
-        switch (reader.peek()) {
-            case LIST -> {
-                reader.beginList();
-                for (int i = 0; reader.hasNext(); i++) {
-                    String pointer = findDuplicateKey(reader);
-                    if (pointer != null) {
-                        return "/" + i + pointer;
-                    }
-                }
-            }
-            case MAP -> {
-                var keys = new HashSet<String>();
-                reader.beginMap();
-                while (reader.hasNext()) {
-                    String key = reader.readKey();
-                    String pointer = keys.add(key) ? findDuplicateKey(reader) : "";
-                    if (pointer != null) {
-                        return Violation.printable(member(key) + pointer);
-                    }
-                }
-            }
-            default -> reader.skip();
-        }
-        return null;
     }
 
     private static String member(String key) {

@@ -9,13 +9,10 @@ import io.patchbay.api.intercept.InterceptedMessage;
 import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Verdict;
 import io.patchbay.api.store.RealmDocuments.Change;
-import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.CodecCache;
-import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.Ambiguity;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -198,30 +194,23 @@ class ValidationTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
-                    [], {'title': 7, 'title': 'a'}|/kwargs/title
-                    [], {'title': 'a', 'tags': {'\\ud800': 1, '\\ud801': 2}}|/kwargs/tags/\ufffd
-                    [0, [{'a': 1}, {'a': 1, 'a': 2}]]|/args/1/1/a
-                    """)
-    void rejectsKeyOfWhichOnlyOneValueWouldBeValidated(String tail, String field) {
-        node.load(document("api", "enforce", ENTRIES));
+    @ValueSource(strings = {"enforce", "report"})
+    void treatsAmbiguityAsViolation(String validation) {
+        node.load(document("api", validation, ENTRIES));
+        var call =
+                new InterceptedMessage(
+                        MessageKind.CALL, node.caller, Uri.of("x"), Dict.EMPTY, VALID, null, false);
 
-        var rejection = (Verdict.Reject) send(MessageKind.CALL, encoded(tail));
+        Verdict verdict =
+                node.component.interceptAmbiguous(call, new Ambiguity("/kwargs", "a repeated key"));
 
-        assertThat(rejection.message()).endsWith(field + " occurs more than once");
-        assertThat(send(MessageKind.CALL, encoded("[], {'title': 'a', 'tags': ['b', 'b']}")))
-                .isEqualTo(Verdict.accept());
-    }
-
-    private static Payload encoded(String tail) {
-        byte[] result =
-                ("[50, 1, {}, " + tail + "]").replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-        MessageCodec codec = new CodecCache().of(new JsonSerializer());
-        return ((Message.Result) codec.decode(result, 0, result.length)).payload();
+        assertThat(verdict)
+                .isInstanceOf(
+                        validation.equals("enforce") ? Verdict.Reject.class : Verdict.Accept.class)
+                .asString()
+                .contains("/kwargs is ambiguous: it has a repeated key");
+        assertThat(node.<List<Map<String, Object>>>call("contract.list"))
+                .anyMatch(contract -> contract.get("violations").equals(1L));
     }
 
     @Test

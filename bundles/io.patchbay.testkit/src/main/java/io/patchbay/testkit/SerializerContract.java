@@ -12,6 +12,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.EncodeLimitException;
@@ -30,8 +31,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -268,6 +271,45 @@ public abstract class SerializerContract {
         writer.endMap();
 
         assertThat(read(bytes(writer))).isEqualTo(Map.of("a", 2L));
+        assertThat(findAmbiguity(bytes(writer))).contains(new Ambiguity("", "a repeated key"));
+    }
+
+    @Test
+    void findsNoAmbiguityInPlainValues() {
+        List<Object> scalars =
+                Arrays.asList(null, true, Long.MIN_VALUE, 0.1 + 0.2, "", "a\0", new byte[] {0});
+        Map<String, Object> map = Map.of("a", Map.of("a", scalars, "", 1L), "", 2L);
+
+        assertThat(findAmbiguity(write(List.of(map, map)))).isEmpty();
+    }
+
+    @Test
+    void locatesAmbiguousValue() {
+        for (Object value :
+                List.of("\0?", Map.of("__proto__", 1L), Map.of("\ufeffa", 1L), Map.of("\0", 1L))) {
+            assertThat(findAmbiguity(write(List.of(List.of(), 1L, Map.of("a/\n", value)))))
+                    .map(Ambiguity::field)
+                    .contains("/2/a~1?");
+        }
+    }
+
+    @Test
+    void limitsKeysThatAreCheckedForRepetition() {
+        var map = new HashMap<String, Object>();
+        for (int i = 0; i < 100_000; i++) {
+            map.put("k" + i, true);
+        }
+
+        assertThat(findAmbiguity(write(List.of(map, map)))).isEmpty();
+        assertThat(findAmbiguity(write(Map.of("a", map))))
+                .map(Ambiguity::cause)
+                .contains("more keys than the limit of 100000");
+    }
+
+    private Optional<Ambiguity> findAmbiguity(byte[] document) {
+        ValueReader reader = serializer.newReader();
+        reader.reset(document, 0, document.length);
+        return Ambiguity.findInEncoded("", reader);
     }
 
     @Test

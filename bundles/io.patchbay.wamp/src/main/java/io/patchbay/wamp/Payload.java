@@ -1,5 +1,6 @@
 package io.patchbay.wamp;
 
+import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.Format;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -241,6 +243,26 @@ public final class Payload implements HeapSized {
                 writer.write(kwargs);
             }
         }
+    }
+
+    /**
+     * Returns the first part that a receiver may read differently from the router, without decoding
+     * the payload. Its field starts with {@code /args} or {@code /kwargs}.
+     *
+     * @throws io.patchbay.wamp.format.EncodeLimitException if decoded values are nested too deeply
+     */
+    public Optional<Ambiguity> findAmbiguity() {
+        if (format == null) {
+            return Ambiguity.findInDecoded("/args", args)
+                    .or(() -> Ambiguity.findInDecoded("/kwargs", kwargs));
+        }
+        ValueReader reader = format.newReader();
+        reader.resetToTail(bytes, offset, length, count);
+        reader.hasNext();
+        Optional<Ambiguity> inArgs = Ambiguity.findInEncoded("/args", reader);
+        return inArgs.isEmpty() && reader.hasNext()
+                ? Ambiguity.findInEncoded("/kwargs", reader)
+                : inArgs;
     }
 
     @Override

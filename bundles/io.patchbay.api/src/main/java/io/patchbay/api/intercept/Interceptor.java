@@ -1,5 +1,9 @@
 package io.patchbay.api.intercept;
 
+import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.Ambiguity;
+
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -31,6 +35,23 @@ public interface Interceptor {
      * io.patchbay.api.session.WampException#INTERCEPTOR_FAILED}.
      */
     Verdict intercept(InterceptedMessage message);
+
+    /**
+     * Decides in place of {@link #intercept}, under the same conditions, on a message whose
+     * receiver may read other values than this interceptor. Rejects it by default. Accept it only
+     * if no rule depends on its payload, for example in an interceptor that only logs.
+     */
+    default Verdict interceptAmbiguous(InterceptedMessage message, Ambiguity ambiguity) {
+        // The field of a response could reveal keys that an interceptor hides from the caller.
+        return switch (message.kind()) {
+            case PUBLICATION, CALL ->
+                    Verdict.reject(WampError.INVALID_ARGUMENT, ambiguity.describe());
+            case RESULT, ERROR ->
+                    Verdict.reject(
+                            WampException.INVALID_RESULT,
+                            "the callee's payload is ambiguous: it has " + ambiguity.cause());
+        };
+    }
 
     /**
      * Returns the constant position of this interceptor. Publications and calls pass the

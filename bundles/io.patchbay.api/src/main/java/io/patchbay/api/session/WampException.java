@@ -22,6 +22,9 @@ public final class WampException extends RuntimeException {
     /** The URI of the ERROR for a message whose interceptor threw or left an invalid payload. */
     public static final Uri INTERCEPTOR_FAILED = Uri.of("bondy.error.interceptor_failed");
 
+    /** The URI of the ERROR that replaces an invalid result or error of a callee. */
+    public static final Uri INVALID_RESULT = Uri.of("bondy.error.invalid_result");
+
     private static final int MAX_TEXT_PAYLOAD_BYTES = 64 << 10;
     private static final long serialVersionUID = 1;
 

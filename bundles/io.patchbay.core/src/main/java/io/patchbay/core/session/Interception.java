@@ -17,6 +17,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.Format;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The passage of one message through its interceptors, on the event loop of the publisher or
@@ -101,7 +103,12 @@ public record Interception(RouterSession session, MessageKind kind, Uri uri, Lis
             return MISSING;
         }
         try {
-            Verdict verdict = interceptor.intercept(message);
+            // Checked for each interceptor, because the previous one may have replaced the payload.
+            Optional<Ambiguity> ambiguity = message.payload().findAmbiguity();
+            Verdict verdict =
+                    ambiguity.isEmpty()
+                            ? interceptor.intercept(message)
+                            : interceptor.interceptAmbiguous(message, ambiguity.get());
             if (verdict instanceof Verdict.Replace(Payload replacement)) {
                 return Verdict.replace(adopt(replacement, message));
             }

@@ -37,6 +37,9 @@ final class Cbor {
     static final int POSITIVE_BIGNUM = 2;
     static final int NEGATIVE_BIGNUM = 3;
 
+    /** The tag with which JavaScript libraries mark plain bytes (RFC 8746). */
+    static final int UINT8_ARRAY = 64;
+
     private Cbor() {}
 
     static int initialByte(byte[] data, int at, int end) {

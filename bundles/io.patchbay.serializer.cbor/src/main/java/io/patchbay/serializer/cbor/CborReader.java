@@ -7,6 +7,7 @@ import io.patchbay.wamp.format.ValueKind;
 
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Reads CBOR in place. Tags other than bignum tags are ignored, {@code undefined} is read as null,
@@ -65,6 +66,27 @@ final class CborReader extends BinaryReader {
                 && Cbor.major(first) == Cbor.BINARY
                 && Cbor.info(first) != Cbor.INDEFINITE
                 && Cbor.size(data, untagged, end, first, 1) <= MAX_BIGNUM_BYTES;
+    }
+
+    @Override
+    public Optional<String> peekAmbiguity() {
+        int first = Cbor.initialByte(data, pos, end);
+        if (Cbor.major(first) != Cbor.TAG) {
+            return first == Cbor.UNDEFINED
+                    ? Optional.of("the CBOR value undefined")
+                    : Optional.empty();
+        }
+        long tag = Cbor.argument(data, pos, end, first);
+        int item = Cbor.headEnd(pos, first);
+        boolean isBinary = Cbor.major(Cbor.initialByte(data, item, end)) == Cbor.BINARY;
+        return isBinary && (tag == Cbor.UINT8_ARRAY || isBignum(item))
+                ? Optional.empty()
+                : Optional.of("the CBOR tag " + Long.toUnsignedString(tag));
+    }
+
+    @Override
+    public Optional<String> peekKeyAmbiguity() {
+        return peekAmbiguity().or(super::peekKeyAmbiguity);
     }
 
     @Override

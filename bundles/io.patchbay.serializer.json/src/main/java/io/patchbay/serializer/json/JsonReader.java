@@ -1,5 +1,6 @@
 package io.patchbay.serializer.json;
 
+import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
@@ -10,6 +11,7 @@ import io.patchbay.wamp.format.ValueWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads JSON in place. Numbers with a fraction or an exponent are read as decimals regardless of
@@ -119,6 +121,23 @@ final class JsonReader implements ValueReader {
         };
     }
 
+    @Override
+    public Optional<String> peekAmbiguity() {
+        if (JsonValidator.byteAt(data, pos, end) == '"') {
+            peekText();
+            return text.hasUnpairedSurrogate()
+                    ? Optional.of("an unpaired surrogate")
+                    : Optional.empty();
+        }
+        if (peek() != ValueKind.DECIMAL) {
+            return Optional.empty();
+        }
+        return numberEnd - pos > MAX_INTEGER_DIGITS
+                ? Optional.of("a number of more than " + MAX_INTEGER_DIGITS + " characters")
+                : Ambiguity.ofDecimal(
+                        new String(data, pos, numberEnd - pos, StandardCharsets.ISO_8859_1));
+    }
+
     private ValueKind peekNonFinite() {
         if (!tryParseNonFinite()) {
             throw expected("a value");
@@ -161,11 +180,15 @@ final class JsonReader implements ValueReader {
                 || ByteArrayAccess.getInt(data, pos + 3) != FOUR_ZEROS) {
             return false;
         }
+        peekText();
+        return text.isBinary();
+    }
+
+    private void peekText() {
         if (textStart != pos) {
             textEnd = text.load(data, pos, end);
             textStart = pos;
         }
-        return text.isBinary();
     }
 
     private ValueKind peekNumber() {

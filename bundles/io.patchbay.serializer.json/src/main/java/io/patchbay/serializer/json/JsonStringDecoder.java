@@ -20,12 +20,14 @@ final class JsonStringDecoder {
     private byte[] content = EMPTY;
     private int offset;
     private int length;
+    private boolean hasUnpairedSurrogate;
 
     /**
      * Loads the string whose opening quote is at the index, and returns the index after its closing
      * quote.
      */
     int load(byte[] data, int at, int end) {
+        hasUnpairedSurrogate = false;
         int stop = JsonValidator.scanPlain(data, at + 1, end);
         if (data[stop] == '"') {
             content = data;
@@ -83,6 +85,7 @@ final class JsonStringDecoder {
                 return at + 12;
             }
         }
+        hasUnpairedSurrogate = true;
         put(REPLACEMENT);
         return at + 6;
     }
@@ -103,6 +106,10 @@ final class JsonStringDecoder {
             shift -= 6;
             unescaped.put(0x80 | (codePoint >> shift & 0x3f));
         }
+    }
+
+    boolean hasUnpairedSurrogate() {
+        return hasUnpairedSurrogate;
     }
 
     /** Returns whether the string is a NUL character followed by padded or unpadded Base64. */

@@ -42,6 +42,7 @@ import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 
 import java.math.BigInteger;
+import java.util.Optional;
 
 /**
  * Reads MessagePack in place. Extension values are read as binary without their type, except that
@@ -93,6 +94,18 @@ final class MsgPackReader extends BinaryReader {
             case ARRAY16, ARRAY32 -> ValueKind.LIST;
             case MAP16, MAP32 -> ValueKind.MAP;
             default -> throw new MalformedDocumentException("reserved format byte 0xc1", pos);
+        };
+    }
+
+    @Override
+    public Optional<String> peekAmbiguity() {
+        return switch (formatByte()) {
+            case EXT8, EXT16, EXT32, FIXEXT1, FIXEXT2, FIXEXT4, FIXEXT8, FIXEXT16 ->
+                    Optional.of(
+                            peek() == ValueKind.NULL
+                                    ? "the MessagePack extension for undefined"
+                                    : "a MessagePack extension");
+            default -> Optional.empty();
         };
     }
 

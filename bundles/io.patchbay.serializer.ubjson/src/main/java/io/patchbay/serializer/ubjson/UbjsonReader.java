@@ -21,6 +21,7 @@ import static io.patchbay.serializer.ubjson.Ubjson.TRUE;
 import static io.patchbay.serializer.ubjson.Ubjson.TYPE;
 import static io.patchbay.serializer.ubjson.Ubjson.UINT8;
 
+import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.BinaryReader;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;
@@ -29,6 +30,7 @@ import io.patchbay.wamp.format.ValueKind;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -71,6 +73,17 @@ final class UbjsonReader extends BinaryReader {
             case OBJECT -> ValueKind.MAP;
             default -> throw expected("a value");
         };
+    }
+
+    @Override
+    public Optional<String> peekAmbiguity() {
+        if (marker() != HIGH_PRECISION || kindOfNumber() != ValueKind.DECIMAL) {
+            return Optional.empty();
+        }
+        int start = pos;
+        String number = readHighPrecision();
+        pos = start;
+        return Ambiguity.ofDecimal(number);
     }
 
     private ValueKind kindOfNumber() {

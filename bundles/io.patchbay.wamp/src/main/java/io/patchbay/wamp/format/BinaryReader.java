@@ -3,6 +3,7 @@ package io.patchbay.wamp.format;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * The base class of readers for binary formats. It tracks the position and the open containers, and
@@ -127,6 +128,12 @@ public abstract class BinaryReader implements ValueReader {
         tailEnd = pos;
         pos -= remaining; // Skips the terminator if the size is unknown (-1).
         return false;
+    }
+
+    /** Accepts every string key. A format whose keys can have tags must override this method. */
+    @Override
+    public Optional<String> peekKeyAmbiguity() {
+        return isTextKey() ? Optional.empty() : ValueReader.super.peekKeyAmbiguity();
     }
 
     @Override

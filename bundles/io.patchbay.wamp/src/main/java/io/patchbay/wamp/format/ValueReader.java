@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A pull parser for one document, which lets a caller decode only the head of a message. Reusable
@@ -47,6 +48,28 @@ public interface ValueReader {
 
     /** Returns the type of the next value without consuming it. */
     ValueKind peek();
+
+    /**
+     * Describes what reading the next value would discard although another decoder may apply it,
+     * such as a tag. Consumes nothing, and ignores the elements of a list or map. A reader must
+     * override this method if it reads different values of its format as the same value.
+     *
+     * @return a noun phrase that does not quote the value, such as "a MessagePack extension", or
+     *     empty if nothing is discarded
+     * @see Ambiguity
+     */
+    default Optional<String> peekAmbiguity() {
+        return Optional.empty();
+    }
+
+    /**
+     * Like {@link #peekAmbiguity}, for the next map key, which is ambiguous unless it is a string.
+     */
+    default Optional<String> peekKeyAmbiguity() {
+        return peek() == ValueKind.STRING
+                ? peekAmbiguity()
+                : Optional.of("a key that is not a string");
+    }
 
     /** Enters a list. Read one element each time {@link #hasNext} returns {@code true}. */
     void beginList();
