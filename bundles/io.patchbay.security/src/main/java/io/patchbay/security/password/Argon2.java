@@ -1,5 +1,10 @@
 package io.patchbay.security.password;
 
+import io.patchbay.api.session.WampException;
+import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
+
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator.BlockPool;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator.FixedBlockPool;
@@ -8,6 +13,7 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Semaphore;
 
 /**
  * Argon2id hashing, isolated so that the Bouncy Castle classes are loaded only on first use.
@@ -19,6 +25,16 @@ import java.nio.charset.StandardCharsets;
 final class Argon2 {
     private static final int LANES = 1;
     private static final int MAX_CACHED_KIB = 65_536;
+
+    /** The memory for the hashes of all threads, whose cost each realm chooses. */
+    private static final int TOTAL_KIB =
+            (int)
+                    Math.max(
+                            MemoryPolicy.DOCUMENT.bytes() >> 10,
+                            Kdf.ARGON2ID.memoryKib().defaultValue());
+
+    private static final Semaphore FREE_KIB = new Semaphore(TOTAL_KIB, true);
+
     private static final ThreadLocal<Reference<MemoryPool>> CACHED_POOL =
             ThreadLocal.withInitial(() -> new WeakReference<>(null));
 
@@ -43,7 +59,31 @@ final class Argon2 {
         return created;
     }
 
+    /**
+     * Blocks until the hashes of other threads leave enough memory.
+     *
+     * @throws WampException if the heap is too small for the memory cost
+     */
     static byte[] hash(String password, byte[] salt, int iterations, int memoryKib) {
+        if (memoryKib > TOTAL_KIB) {
+            throw new WampException(
+                    WampError.UNAVAILABLE,
+                    Payload.of(
+                            "the password's memory cost of "
+                                    + memoryKib
+                                    + " KiB exceeds this node's limit of "
+                                    + TOTAL_KIB
+                                    + " KiB"));
+        }
+        FREE_KIB.acquireUninterruptibly(memoryKib);
+        try {
+            return generate(password, salt, iterations, memoryKib);
+        } finally {
+            FREE_KIB.release(memoryKib);
+        }
+    }
+
+    private static byte[] generate(String password, byte[] salt, int iterations, int memoryKib) {
         MemoryPool pool = memoryPool(memoryKib);
         var generator = new Argon2BytesGenerator();
         generator.init(

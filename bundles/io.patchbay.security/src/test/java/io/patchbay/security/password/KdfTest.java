@@ -1,6 +1,9 @@
 package io.patchbay.security.password;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.session.WampException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,5 +50,12 @@ class KdfTest {
         Kdf.ARGON2ID.derive("password", salt, 2, 512);
 
         assertThat(Kdf.ARGON2ID.derive("password", salt, 2, 256)).isEqualTo(first);
+    }
+
+    @Test
+    void refusesAMemoryCostThatTheHeapCannotHold() {
+        assertThatThrownBy(
+                        () -> Kdf.ARGON2ID.derive("password", new byte[16], 1, Integer.MAX_VALUE))
+                .isInstanceOf(WampException.class);
     }
 }
