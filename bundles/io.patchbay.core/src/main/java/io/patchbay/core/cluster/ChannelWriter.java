@@ -6,6 +6,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.WithPayload;
@@ -73,7 +74,8 @@ final class ChannelWriter {
     /**
      * Sends a WAMP message from or to a session.
      *
-     * @return {@code false} if the message exceeds the channel's size limit
+     * @return {@code false} if the message exceeds the channel's size limit, or there is no memory
+     *     to encode it
      */
     boolean send(Uri realm, long session, Message message) {
         return send(FrameType.MESSAGE, realm, session, message);
@@ -83,13 +85,24 @@ final class ChannelWriter {
         Format format = format(message);
         MessageCodec codec = loopState.codecs().of(format);
         beginFrame(frameType, format, realm, session);
-        if (!codec.tryEncode(message, connection.maxMessageBytes() - HEADER_BYTES)) {
-            return false;
+        try {
+            int maxBytes = connection.maxMessageBytes() - HEADER_BYTES;
+            if (!codec.tryEncode(message, maxBytes, NodeMemory.SHARED.internal().encoding())) {
+                return false;
+            }
+            Payload tail = codec.tail();
+            if (tail.length() == 0) {
+                // The head may contain a large transcoded payload, which the sink would retain.
+                connection.send(sink.array(), sink.length(), codec.head(), 0, codec.headLength());
+            } else {
+                sink.put(codec.head(), 0, codec.headLength());
+                connection.send(
+                        sink.array(), sink.length(), tail.bytes(), tail.offset(), tail.length());
+            }
+            return true;
+        } finally {
+            codec.release();
         }
-        Payload tail = codec.tail();
-        sink.put(codec.head(), 0, codec.headLength());
-        connection.send(sink.array(), sink.length(), tail.bytes(), tail.offset(), tail.length());
-        return true;
     }
 
     /** Returns the realm of an EVENT frame that this writer has sent. */

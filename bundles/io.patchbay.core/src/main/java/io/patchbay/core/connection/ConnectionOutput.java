@@ -8,6 +8,7 @@ import io.patchbay.core.session.SharedEncoding;
 import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.spi.transport.SharingConnection;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
@@ -15,6 +16,8 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.DecodeBudget.Account;
+import io.patchbay.wamp.format.EncodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,7 @@ final class ConnectionOutput implements SessionOutput {
     private final MessageCodec codec;
     private final LoopState loopState;
     private @Nullable SessionCounters traffic;
+    private Account encoding = EncodeBudget.UNLIMITED;
     private int pauseCount;
     private boolean hasFailed;
 
@@ -46,7 +50,7 @@ final class ConnectionOutput implements SessionOutput {
     @Override
     public boolean send(ToClient message) {
         try {
-            if (!codec.tryEncode(message, connection.maxMessageBytes())) {
+            if (!codec.tryEncode(message, connection.maxMessageBytes(), encoding)) {
                 return false;
             }
             Payload tail = codec.tail();
@@ -56,13 +60,15 @@ final class ConnectionOutput implements SessionOutput {
             return true;
         } catch (RuntimeException | Error e) {
             return closeAfterFailure(e);
+        } finally {
+            codec.release();
         }
     }
 
     @Override
     public boolean send(EncodedEvent event) {
         try {
-            byte[] bytes = event.bytes(codec);
+            byte[] bytes = event.bytes(codec, encoding);
             if (bytes == null || bytes.length > connection.maxMessageBytes()) {
                 return false;
             }
@@ -74,9 +80,10 @@ final class ConnectionOutput implements SessionOutput {
         }
     }
 
-    /** Counts further messages for the session that has joined. */
-    void countIn(SessionCounters counters) {
+    /** Counts and charges further messages for the session that has joined. */
+    void onJoined(SessionCounters counters, MemoryBudget realm) {
         traffic = counters;
+        encoding = realm.encoding();
     }
 
     private void count(int type, int bytes) {
@@ -91,7 +98,11 @@ final class ConnectionOutput implements SessionOutput {
         try {
             return sharing == null
                     ? null
-                    : event.share(codec, sharing.maxCopiedBytes(), connection.maxMessageBytes());
+                    : event.share(
+                            codec,
+                            encoding,
+                            sharing.maxCopiedBytes(),
+                            connection.maxMessageBytes());
         } catch (RuntimeException | Error e) {
             closeAfterFailure(e);
             return null;

@@ -294,7 +294,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     public void admit(Realm realm, ClientInfo client, SessionQuota quota) {
         var joined = new RouterSession(client, realm.policy(), context, loopState, output);
         joined.setQuota(quota);
-        output.countIn(joined.traffic());
+        output.onJoined(joined.traffic(), realm.policy().memory());
         member = new RealmSession(realm, joined);
         member.join();
         quota.throttleJoin(joined);

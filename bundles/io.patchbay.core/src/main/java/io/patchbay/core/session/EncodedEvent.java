@@ -2,12 +2,16 @@ package io.patchbay.core.session;
 
 import io.patchbay.wamp.Message.Event;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.DecodeBudget.Account;
+import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * An EVENT for one subscription. It is encoded lazily, once per format, and all subscribers share
@@ -29,14 +33,21 @@ public final class EncodedEvent {
     /** Event loops may lose each other's updates, which only permits a few more copies. */
     private int copiedBytes;
 
+    /** The event in one format. It has neither form if it could not be encoded. */
     private static final class Encoded {
         final Format format;
-        final byte @Nullable [] bytes;
-        volatile @Nullable SharedEncoding shared;
+        final byte @Nullable [] small;
 
-        Encoded(Format format, byte @Nullable [] bytes) {
+        /**
+         * Soft, because the bytes are charged only while a subscriber's queue references them, but
+         * the event lives until the slowest event loop has delivered it.
+         */
+        final @Nullable SoftReference<SharedEncoding> large;
+
+        Encoded(Format format, byte @Nullable [] small, @Nullable SharedEncoding large) {
             this.format = format;
-            this.bytes = bytes;
+            this.small = small;
+            this.large = large == null ? null : new SoftReference<>(large);
         }
     }
 
@@ -66,11 +77,13 @@ public final class EncodedEvent {
     }
 
     /**
-     * Returns the event encoded in the codec's format, or {@code null} if it is too large to
-     * encode. The codec must belong to the calling thread.
+     * Returns the event encoded in the codec's format, or {@code null} if it is too large or the
+     * account has no room to encode it. The codec must belong to the calling thread.
      */
-    public byte @Nullable [] bytes(MessageCodec codec) {
-        return encoded(codec).bytes;
+    public byte @Nullable [] bytes(MessageCodec codec, Account account) {
+        Encoded encoded = encoded(codec, account);
+        SharedEncoding large = large(encoded, codec, account);
+        return large == null ? encoded.small : large.bytes();
     }
 
     /**
@@ -79,61 +92,92 @@ public final class EncodedEvent {
      *
      * @param minBytes the length up to which the subscriber needs a copy
      */
-    public @Nullable SharedEncoding share(MessageCodec codec, int minBytes, int maxMessageBytes) {
+    public @Nullable SharedEncoding share(
+            MessageCodec codec, Account account, int minBytes, int maxMessageBytes) {
         if (replays != null) {
             return shareReplay(
-                    replays, codec, Math.max(minBytes, MIN_REPLAY_SHARED_BYTES), maxMessageBytes);
+                    replays,
+                    codec,
+                    account,
+                    Math.max(minBytes, MIN_REPLAY_SHARED_BYTES),
+                    maxMessageBytes);
         }
-        Encoded encoded = encoded(codec);
-        byte[] bytes = encoded.bytes;
-        if (bytes == null
-                || bytes.length <= Math.max(minBytes, SessionMemory.ALLOWANCE_BYTES)
-                || bytes.length > maxMessageBytes) {
+        SharedEncoding shared = large(encoded(codec, account), codec, account);
+        if (shared == null) {
+            return null;
+        }
+        byte[] bytes = shared.bytes();
+        if (bytes.length <= minBytes || bytes.length > maxMessageBytes) {
             return null;
         }
         if (bytes.length <= MAX_COPIED_BYTES - copiedBytes) {
             copiedBytes += bytes.length;
             return null;
         }
-        SharedEncoding shared = encoded.shared;
-        return shared == null ? startSharing(encoded, bytes) : shared;
+        return shared;
     }
 
     private @Nullable SharedEncoding shareReplay(
-            SharedEncodings encodings, MessageCodec codec, int minBytes, int maxBytes) {
+            SharedEncodings encodings,
+            MessageCodec codec,
+            Account account,
+            int minBytes,
+            int maxBytes) {
         var key = new SharedEncodings.Key(event, codec.format());
         SharedEncoding shared = encodings.get(key);
-        byte[] bytes = shared == null ? bytes(codec) : shared.bytes();
+        byte[] bytes = shared == null ? bytes(codec, account) : shared.bytes();
         if (bytes == null || bytes.length <= minBytes || bytes.length > maxBytes) {
             return null;
         }
         return shared == null ? encodings.add(key, bytes) : shared;
     }
 
-    private synchronized SharedEncoding startSharing(Encoded encoded, byte[] bytes) {
-        SharedEncoding shared = encoded.shared;
-        if (shared == null) {
-            shared = new SharedEncoding(bytes, null);
-            encoded.shared = shared;
+    private @Nullable SharedEncoding large(Encoded encoded, MessageCodec codec, Account account) {
+        if (encoded.large == null) {
+            return null;
         }
-        return shared;
+        SharedEncoding shared = encoded.large.get();
+        return shared == null ? encodeAgain(encoded, codec, account) : shared;
     }
 
-    private Encoded encoded(MessageCodec codec) {
+    /** Replaces an encoding that was collected. Gives up if that happens again at once. */
+    private synchronized @Nullable SharedEncoding encodeAgain(
+            Encoded collected, MessageCodec codec, Account account) {
+        Objects.requireNonNull(encodings).remove(collected);
+        SoftReference<SharedEncoding> large = getOrEncode(codec, account).large;
+        return large == null ? null : large.get();
+    }
+
+    private Encoded encoded(MessageCodec codec, Account account) {
         Encoded encoded = lastUsed;
-        return encoded != null && encoded.format == codec.format() ? encoded : getOrEncode(codec);
+        return encoded != null && encoded.format == codec.format()
+                ? encoded
+                : getOrEncode(codec, account);
     }
 
-    private synchronized Encoded getOrEncode(MessageCodec codec) {
+    private synchronized Encoded getOrEncode(MessageCodec codec, Account account) {
         List<Encoded> cache = encodings == null ? encodings = new ArrayList<>(2) : encodings;
         for (Encoded encoded : cache) {
             if (encoded.format == codec.format()) {
                 return lastUsed = encoded;
             }
         }
-        byte[] bytes = codec.tryEncode(event, Integer.MAX_VALUE) ? codec.toBytes() : null;
-        var encoded = new Encoded(codec.format(), bytes);
+        byte[] bytes = encode(codec, account);
+        Encoded encoded =
+                bytes == null || bytes.length <= SessionMemory.ALLOWANCE_BYTES
+                        ? new Encoded(codec.format(), bytes, null)
+                        : new Encoded(codec.format(), null, new SharedEncoding(bytes, null));
         cache.add(encoded);
         return lastUsed = encoded;
+    }
+
+    private byte @Nullable [] encode(MessageCodec codec, Account account) {
+        try {
+            return codec.tryEncode(event, Integer.MAX_VALUE, account) ? codec.toBytes() : null;
+        } catch (EncodeLimitException e) {
+            return null;
+        } finally {
+            codec.release();
+        }
     }
 }

@@ -143,9 +143,13 @@ public record Interception(RouterSession session, MessageKind kind, Uri uri, Lis
         boolean isInstalled = preferred != null && formats.contains(preferred);
         Format format = preferred != null && isInstalled ? preferred : formats.iterator().next();
         MessageCodec codec = session.loopState().codecs().of(format);
-        codec.encode(new Message.Result(1, Dict.EMPTY, payload));
-        byte[] bytes = codec.toBytes();
-        return ((Message.Result) codec.decode(bytes, 0, bytes.length)).payload();
+        try {
+            codec.encode(new Message.Result(1, Dict.EMPTY, payload));
+            byte[] bytes = codec.toBytes();
+            return ((Message.Result) codec.decode(bytes, 0, bytes.length)).payload();
+        } finally {
+            codec.release();
+        }
     }
 
     private void report(RequestTrace trace, Entry entry, String verb, String note, Payload shown) {

@@ -18,7 +18,8 @@ public interface SessionOutput {
     /**
      * Sends a message.
      *
-     * @return {@code false} if the message exceeds the peer's size limit
+     * @return {@code false} if the message exceeds the peer's size limit, or there is no memory to
+     *     encode it
      */
     boolean send(ToClient message);
 

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  */
 public final class SharedEncoding {
     private final byte[] bytes;
-    private final Map<String, byte[]> variants = new HashMap<>();
+    private Map<String, byte[]> variants = Map.of();
 
     private long heapBytes;
     private int references;
@@ -69,6 +69,7 @@ public final class SharedEncoding {
         byte[] variant = variants.get(name);
         if (variant == null) {
             variant = encoder.get();
+            variants = new HashMap<>(variants);
             variants.put(name, variant);
             heapBytes += variant.length;
             if (account != null) {

@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.support.client.RelayOptions;
 import io.patchbay.support.client.WampClient;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -16,6 +17,8 @@ import io.patchbay.wamp.codec.AttributeLimitException;
 import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.DecodeBudget.Account;
+import io.patchbay.wamp.format.EncodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,11 +65,14 @@ final class RemoteSession implements ConnectionHandler, WampClient.SessionHandle
 
     private final Connection connection;
     private final MessageCodec codec;
+
     private final @Nullable CryptosignSigner signer;
     private final RelayClient client;
     private final RealmLink link;
 
     /** Whether the client, which is reused for the next connection, belongs to this one. */
+    private Account encoding = EncodeBudget.UNLIMITED;
+
     private boolean isAttached;
 
     private String closeReason = "the connection was lost";
@@ -84,6 +90,7 @@ final class RemoteSession implements ConnectionHandler, WampClient.SessionHandle
             RealmLink link) {
         this.connection = connection;
         this.codec = new CodecCache().of(serializer);
+
         this.signer = signer;
         this.client = client;
         this.link = link;
@@ -104,18 +111,23 @@ final class RemoteSession implements ConnectionHandler, WampClient.SessionHandle
             details.put("authmethods", List.of("cryptosign"));
             details.put("authextra", Map.of("pubkey", realm.cryptosign().get().pubkey()));
         }
+        encoding = NodeMemory.SHARED.realm(realm.uri()).encoding();
         isAttached = true;
         client.join(new Message.Hello(realm.uri(), Dict.of(details)), this::send, this);
     }
 
     private boolean send(Message.ToRouter message) {
-        if (!codec.tryEncode(message, connection.maxMessageBytes())) {
-            return false;
+        try {
+            if (!codec.tryEncode(message, connection.maxMessageBytes(), encoding)) {
+                return false;
+            }
+            Payload tail = codec.tail();
+            connection.send(
+                    codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
+            return true;
+        } finally {
+            codec.release();
         }
-        Payload tail = codec.tail();
-        connection.send(
-                codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
-        return true;
     }
 
     long pendingBytes() {

@@ -2,6 +2,7 @@ package io.patchbay.serializer.cbor;
 
 import io.patchbay.wamp.format.BinaryReader;
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.EncodeBudget;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 
@@ -216,6 +217,7 @@ final class CborReader extends BinaryReader {
             sink.put(data, start, at - start);
             first = data[at] & 0xff;
         }
+        EncodeBudget.chargeCurrent(sink.length());
         return Arrays.copyOf(sink.array(), sink.length());
     }
 

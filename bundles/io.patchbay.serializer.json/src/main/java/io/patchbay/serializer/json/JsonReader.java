@@ -2,6 +2,7 @@ package io.patchbay.serializer.json;
 
 import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.ByteArrayAccess;
+import io.patchbay.wamp.format.EncodeBudget;
 import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
@@ -337,6 +338,7 @@ final class JsonReader implements ValueReader {
     public double readDouble() {
         int start = pos;
         readNumber(ValueKind.DECIMAL);
+        EncodeBudget.chargeCurrent(3L * (pos - start)); // the string, and the parser's digits
         return Double.parseDouble(ascii(start));
     }
 

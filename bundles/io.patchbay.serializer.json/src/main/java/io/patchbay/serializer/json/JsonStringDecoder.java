@@ -1,11 +1,13 @@
 package io.patchbay.serializer.json;
 
 import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.EncodeBudget;
 import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.ValueWriter;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 
 /**
@@ -141,11 +143,11 @@ final class JsonStringDecoder {
     }
 
     byte[] binary() {
+        EncodeBudget.chargeCurrent(length / 4 * 3L);
         ByteBuffer bytes =
                 Base64.getDecoder().decode(ByteBuffer.wrap(content, offset + 1, length - 1));
-        byte[] result = new byte[bytes.remaining()];
-        bytes.get(result);
-        return result;
+        byte[] array = bytes.array();
+        return array.length == bytes.limit() ? array : Arrays.copyOf(array, bytes.limit());
     }
 
     @Override

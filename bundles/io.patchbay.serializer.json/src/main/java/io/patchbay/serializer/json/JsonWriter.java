@@ -24,6 +24,9 @@ final class JsonWriter implements ValueWriter {
     private static final int MAX_LONG_CHARS = 20;
     private static final int FAST_PATH_MAX_LENGTH = 128;
 
+    /** A multiple of three, so that only the last chunk is padded. */
+    private static final int BASE64_CHUNK_BYTES = 3 * 8192;
+
     private final ByteSink out = new ByteSink();
 
     private int depth;
@@ -272,8 +275,13 @@ final class JsonWriter implements ValueWriter {
     @Override
     public void writeBinary(byte[] data, int offset, int length) {
         literal(BINARY_PREFIX);
-        ByteBuffer base64 = Base64.getEncoder().encode(ByteBuffer.wrap(data, offset, length));
-        out.put(base64.array(), base64.arrayOffset(), base64.remaining());
+        out.ensureWritable(Math.ceilDiv(length, 3) * 4);
+        for (int done = 0; done < length; done += BASE64_CHUNK_BYTES) {
+            int count = Math.min(BASE64_CHUNK_BYTES, length - done);
+            ByteBuffer base64 =
+                    Base64.getEncoder().encode(ByteBuffer.wrap(data, offset + done, count));
+            out.put(base64.array(), base64.arrayOffset(), base64.remaining());
+        }
         out.put('"');
     }
 }

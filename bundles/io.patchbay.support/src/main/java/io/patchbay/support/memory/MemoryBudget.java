@@ -61,6 +61,7 @@ public sealed class MemoryBudget permits RealmMemory {
     private final @Nullable MemoryBudget parent;
     private final LongSupplier limit;
     private final int weight;
+    private final EncodingAccount encoding = new EncodingAccount(this);
     private final Set<MemoryBudget> children = Collections.newSetFromMap(new WeakHashMap<>());
     private final @Nullable SizeClass[] classes = new SizeClass[Long.SIZE];
     private final AtomicLongArray actions = new AtomicLongArray(PressureAction.values().length);
@@ -119,6 +120,11 @@ public sealed class MemoryBudget permits RealmMemory {
      */
     public DecodeBudget openDecodeBudget(Object owner, long limit) {
         return openUnsheddable(owner).openDecodeBudget(limit);
+    }
+
+    /** Returns the account for the buffers of the messages that are being encoded. */
+    public DecodeBudget.Account encoding() {
+        return encoding;
     }
 
     /** Returns the size above which accounts are shed. */

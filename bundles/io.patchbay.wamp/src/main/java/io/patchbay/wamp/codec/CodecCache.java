@@ -1,6 +1,8 @@
 package io.patchbay.wamp.codec;
 
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.ValueReader;
 
 import java.lang.ref.WeakReference;
@@ -13,6 +15,9 @@ import java.util.List;
  */
 @SuppressWarnings("ReferenceEquality") // Formats are compared by identity.
 public final class CodecCache {
+    private static final int URI_SLOTS = 2048;
+
+    private final InternTable<Uri> uris = new InternTable<>(URI_SLOTS, Uri::of);
     private final List<MessageCodec> codecs = new ArrayList<>();
 
     /**
@@ -30,7 +35,7 @@ public final class CodecCache {
                 return codecs.get(i);
             }
         }
-        var codec = new MessageCodec(format, this::reader);
+        var codec = new MessageCodec(format, uris, this::reader);
         codecs.add(codec);
         return codec;
     }

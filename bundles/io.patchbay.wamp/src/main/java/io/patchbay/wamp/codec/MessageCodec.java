@@ -8,7 +8,9 @@ import io.patchbay.wamp.OpaquePayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeBudget.Account;
 import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.EncodeBudget;
 import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.InternTable;
@@ -42,19 +44,23 @@ public final class MessageCodec {
      */
     public static final int MAX_DECODED_DICT_BYTES = 256 << 10;
 
-    private static final int URI_SLOTS = 2048;
+    /** The maximum encoded size of a client message without its payload. */
+    public static final int MAX_HEAD_BYTES = 256 << 10;
+
     private static final int STRING_SLOTS = 256;
     private static final byte[] EMPTY = new byte[0];
 
     private final Format format;
-    private final ValueReader reader;
-    private final ValueWriter writer;
+    private final EncodeBudget encodeBudget = new EncodeBudget();
+    private final byte[] blankDocument;
     private final byte[] emptyList;
     private final byte[] emptyMap;
-    private final InternTable<Uri> uris = new InternTable<>(URI_SLOTS, Uri::of);
+    private final InternTable<Uri> uris;
     private final InternTable<String> strings =
             new InternTable<>(STRING_SLOTS, Function.identity());
     private final Function<Format, ValueReader> payloadReaders;
+    private ValueReader reader;
+    private ValueWriter writer;
     private byte[] data = EMPTY;
     private AttributeMode attributeMode = AttributeMode.LIMITED;
     private Payload tail = Payload.EMPTY;
@@ -75,12 +81,17 @@ public final class MessageCodec {
     /**
      * @param payloadReaders supplies this thread's reader for payloads in another format
      */
-    MessageCodec(Format format, Function<Format, ValueReader> payloadReaders) {
+    MessageCodec(
+            Format format, InternTable<Uri> uris, Function<Format, ValueReader> payloadReaders) {
         this.format = format;
+        this.uris = uris;
         this.reader = format.newReader();
         this.writer = format.newWriter();
         this.emptyList = encodeElement(writer, List.of());
         this.emptyMap = encodeElement(writer, Map.of());
+        writer.reset();
+        writer.write(List.of(""));
+        this.blankDocument = Arrays.copyOf(writer.buffer(), writer.length());
         writer.reset();
         this.payloadReaders = payloadReaders;
     }
@@ -104,6 +115,10 @@ public final class MessageCodec {
         data = bytes;
         reader.reset(bytes, offset, length);
         try {
+            if (length > MAX_HEAD_BYTES && mode == AttributeMode.LIMITED) {
+                checkHeadSize(offset);
+                reader.reset(bytes, offset, length);
+            }
             expect(ValueKind.LIST, "a message");
             reader.beginList();
             return message(integer("the message type"));
@@ -114,6 +129,38 @@ public final class MessageCodec {
         } finally {
             data = EMPTY;
             attributes = Dict.EMPTY;
+            releaseInput(bytes.length, length);
+        }
+    }
+
+    /** Measures the head without decoding it, because a string takes several times its bytes. */
+    private void checkHeadSize(int start) {
+        expect(ValueKind.LIST, "a message");
+        reader.beginList();
+        int fields =
+                switch ((int) integer("the message type")) {
+                    case Message.YIELD, Message.RESULT, Message.ABORT -> 2;
+                    case Message.ERROR -> 4;
+                    default -> 3;
+                };
+        for (int i = 0; i < fields && reader.hasNext(); i++) {
+            reader.skip();
+        }
+        if (reader.position() - start > MAX_HEAD_BYTES) {
+            throw new ProtocolViolationException(
+                    "the URI, options or details are larger than " + MAX_HEAD_BYTES + " bytes");
+        }
+    }
+
+    /** Keeps the reader from retaining a large array until this thread's next message. */
+    private void releaseInput(int capacity, int length) {
+        if (length > EncodeBudget.ALLOWANCE_BYTES) {
+            reader = format.newReader(); // its own buffers may have grown too
+        } else if (capacity > EncodeBudget.ALLOWANCE_BYTES) {
+            reader.reset(blankDocument, 0, blankDocument.length);
+            reader.beginList();
+            reader.hasNext();
+            reader.readString(strings);
         }
     }
 
@@ -126,7 +173,7 @@ public final class MessageCodec {
                     "malformed " + format.name() + ": " + failure.getMessage());
         }
         if (lenientCodec == null) {
-            lenientCodec = new MessageCodec(variant, payloadReaders);
+            lenientCodec = new MessageCodec(variant, uris, payloadReaders);
         }
         return lenientCodec.decode(bytes, offset, length, attributeMode);
     }
@@ -346,7 +393,7 @@ public final class MessageCodec {
         }
         int start = reader.position();
         if (OpaquePayload.isAnnounced(attributes) && reader.peek() == ValueKind.BINARY) {
-            return opaquePayload(start);
+            return opaquePayload();
         }
         boolean hasNullArgs = skipNull(ValueKind.LIST, "Arguments");
         if (!hasNullArgs) {
@@ -375,18 +422,25 @@ public final class MessageCodec {
     }
 
     /** Reads the binary value that replaces the arguments, and wraps it in a list. */
-    private Payload opaquePayload(int start) {
-        byte[] content = reader.readBinary();
-        int length = reader.position() - start;
+    private Payload opaquePayload() {
+        ValueWriter list = format.newWriter();
+        list.reset();
+        list.beginList(1);
+        int listStart = list.length();
+        list.beginList(1);
+        reader.copyBinary(list);
+        list.endList();
+        int end = reader.position();
         if (reader.hasNext()) {
             throw new ProtocolViolationException(
                     "the message has unexpected elements after its binary payload");
         }
-        return replace(
-                endPayload(start, 1),
-                0,
-                length,
-                encodeElement(format.newWriter(), List.of(content)));
+        reader.end();
+        int listLength = list.length() - listStart;
+        int closingLength = reader.tailEnd() - end;
+        byte[] bytes = Arrays.copyOfRange(list.buffer(), listStart, list.length() + closingLength);
+        System.arraycopy(data, end, bytes, listLength, closingLength);
+        return Payload.encoded(format, bytes, 0, bytes.length, 1);
     }
 
     private Payload endPayload(int start, int count) {
@@ -431,25 +485,44 @@ public final class MessageCodec {
 
     /**
      * Encodes a message. The result consists of the first {@link #headLength} bytes of {@link
-     * #head} followed by the bytes of {@link #tail}, and is valid until the next call.
+     * #head} followed by the bytes of {@link #tail}, and is valid until the next call or {@link
+     * #release}.
      */
-    @SuppressWarnings("ReferenceEquality") // Formats are compared by identity.
     public void encode(Message message) {
+        encode(message, EncodeBudget.UNLIMITED);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Formats are compared by identity.
+    private void encode(Message message, Account account) {
+        encodeBudget.reset(account);
         writer.reset();
         Payload payload =
                 message instanceof WithPayload carrier ? carrier.payload() : Payload.EMPTY;
         writer.beginList(headSize(message) + payload.count());
         writer.writeLong(message.type());
         writeHead(message);
-        byte[] opaque =
-                payload.count() == 1 && OpaquePayload.isAnnounced(message.attributes())
-                        ? OpaquePayload.content(payload)
-                        : null;
+        boolean mayBeOpaque =
+                payload.count() == 1 && OpaquePayload.isAnnounced(message.attributes());
+        if (!mayBeOpaque && (payload.format() == format || payload.count() == 0)) {
+            writer.endWithTail(payload.count());
+            tail = payload;
+            return;
+        }
+        encodeBudget.bind();
+        try {
+            writePayload(payload, mayBeOpaque ? OpaquePayload.content(payload) : null);
+        } finally {
+            encodeBudget.unbind();
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Formats are compared by identity.
+    private void writePayload(Payload payload, byte @Nullable [] opaque) {
         if (opaque != null) {
             writer.writeBinary(opaque);
             writer.endList();
             tail = Payload.EMPTY;
-        } else if (payload.format() == format || payload.count() == 0) {
+        } else if (payload.format() == format) {
             writer.endWithTail(payload.count());
             tail = payload;
         } else {
@@ -484,20 +557,37 @@ public final class MessageCodec {
 
     /**
      * Encodes a message like {@link #encode} and returns whether it fits in {@code maxBytes} and in
-     * the encoder's memory limit. If not, the result must not be used.
+     * the encoder's memory limit. If not, the result must not be used. The caller must call {@link
+     * #release} in any case.
+     *
+     * @param account is charged for large buffers until then
      */
-    public boolean tryEncode(Message message, int maxBytes) {
+    public boolean tryEncode(Message message, int maxBytes, Account account) {
         try {
-            encode(message);
+            encode(message, account);
         } catch (EncodeLimitException e) {
             return false;
         }
         return (long) headLength() + tail().length() <= maxBytes;
     }
 
-    /** Returns a copy of the most recently encoded message, including its tail. */
+    /** Discards the most recently encoded message, and frees its buffers if they are large. */
+    public void release() {
+        tail = Payload.EMPTY;
+        encodeBudget.reset(EncodeBudget.UNLIMITED);
+        if (writer.buffer().length > EncodeBudget.ALLOWANCE_BYTES) {
+            writer = format.newWriter();
+        }
+    }
+
+    /**
+     * Returns a copy of the most recently encoded message, including its tail.
+     *
+     * @throws EncodeLimitException if the account of {@link #tryEncode} has no room for it
+     */
     public byte[] toBytes() {
         Payload tail = tail();
+        encodeBudget.charge((long) headLength() + tail.length());
         byte[] bytes = Arrays.copyOf(head(), headLength() + tail.length());
         System.arraycopy(tail.bytes(), tail.offset(), bytes, headLength(), tail.length());
         return bytes;

@@ -148,7 +148,11 @@ public abstract class BinaryReader implements ValueReader {
             case BIG_INTEGER -> readBigInteger().toString();
             case DECIMAL -> Double.toString(readDouble());
             case BOOLEAN -> Boolean.toString(readBoolean());
-            case BINARY -> Base64.getEncoder().encodeToString(readBinary());
+            case BINARY -> {
+                byte[] key = readBinary();
+                EncodeBudget.chargeCurrent(2L * key.length); // Base64 text, and its bytes
+                yield Base64.getEncoder().encodeToString(key);
+            }
             case NULL -> {
                 readNull();
                 yield "null";
@@ -182,6 +186,7 @@ public abstract class BinaryReader implements ValueReader {
     @Override
     public byte[] readBinary() {
         consumeBinary();
+        EncodeBudget.chargeCurrent(contentLength);
         return Arrays.copyOfRange(content, contentOffset, contentOffset + contentLength);
     }
 

@@ -6,7 +6,8 @@ import java.util.Arrays;
  * A growable output buffer. Multi-byte values are written in big-endian order. Not thread-safe.
  *
  * <p>Transcoding can multiply the size of a payload, so the capacity is limited to one eighth of
- * the maximum heap size, but at least 32 MiB. Writing more throws {@link EncodeLimitException}.
+ * the maximum heap size, but at least 32 MiB. Writing more, or more than the thread's {@link
+ * EncodeBudget} allows, throws {@link EncodeLimitException}.
  */
 public final class ByteSink {
     private static final int INITIAL_CAPACITY = 1024;
@@ -21,6 +22,7 @@ public final class ByteSink {
     public void reset() {
         length = 0;
         if (array.length > MAX_RETAINED_CAPACITY) {
+            EncodeBudget.releaseCurrent(array.length);
             array = new byte[INITIAL_CAPACITY];
         }
     }
@@ -55,9 +57,13 @@ public final class ByteSink {
         if (needed > MAX_CAPACITY) {
             throw new EncodeLimitException(MAX_CAPACITY);
         }
-        array =
-                Arrays.copyOf(
-                        array, (int) Math.min(MAX_CAPACITY, Math.max(needed, array.length * 2L)));
+        int old = array.length;
+        long grown = old < MAX_RETAINED_CAPACITY ? 2L * old : old + old / 2L;
+        // The slack takes the closing brackets after a large value without another copy.
+        int capacity = (int) Math.min(MAX_CAPACITY, Math.max(needed + INITIAL_CAPACITY, grown));
+        EncodeBudget.chargeCurrent(capacity);
+        array = Arrays.copyOf(array, capacity);
+        EncodeBudget.releaseCurrent(old);
     }
 
     public void put(int value) {

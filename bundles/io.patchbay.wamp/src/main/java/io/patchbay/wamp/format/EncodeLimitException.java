@@ -1,8 +1,8 @@
 package io.patchbay.wamp.format;
 
 /**
- * Thrown when an encoded document would exceed the capacity of a {@link ByteSink}, or be nested
- * deeper than {@link ValueReader#MAX_DEPTH}.
+ * Thrown when an encoded document would exceed the capacity of a {@link ByteSink} or its {@link
+ * EncodeBudget}, or be nested deeper than {@link ValueReader#MAX_DEPTH}.
  */
 public final class EncodeLimitException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -11,7 +11,7 @@ public final class EncodeLimitException extends IllegalStateException {
         this("the encoded document exceeds " + limitBytes + " bytes");
     }
 
-    private EncodeLimitException(String message) {
+    EncodeLimitException(String message) {
         super(message);
     }
 

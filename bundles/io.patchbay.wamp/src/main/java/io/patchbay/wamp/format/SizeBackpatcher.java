@@ -104,6 +104,7 @@ public final class SizeBackpatcher {
      */
     void addPatch(int position, int size) {
         if (patchCount == patches.length) {
+            EncodeBudget.chargeCurrent((long) Long.BYTES * patchCount);
             patches = Arrays.copyOf(patches, patchCount * 2);
         }
         patches[patchCount++] = (long) position << Integer.SIZE | size;

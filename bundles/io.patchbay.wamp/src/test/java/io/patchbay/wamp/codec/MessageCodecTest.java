@@ -389,7 +389,7 @@ class MessageCodecTest {
 
     @Test
     void rejectsOversizedOptions() {
-        List<Object> many = Collections.nCopies(MessageCodec.MAX_DICT_BYTES, Map.of());
+        List<Object> many = Collections.nCopies(MessageCodec.MAX_DICT_BYTES / 2, Map.of());
 
         assertViolation(List.of(49, 7, Map.of("list", many)), "larger than 65536 bytes");
         assertViolation(List.of(49, 7, Map.of("map", Map.of("x", many))), "larger than 65536");
@@ -454,5 +454,13 @@ class MessageCodecTest {
         Map<String, @Nullable Object> map = new HashMap<>();
         map.put(key, value);
         return map;
+    }
+
+    @Test
+    void rejectsAnOversizedHead() {
+        String text = "x".repeat(MessageCodec.MAX_HEAD_BYTES);
+
+        assertViolation(List.of(8, 68, 7, EMPTY_MAP, text), "larger than 262144 bytes");
+        assertViolation(List.of(70, 7, Map.of(text, 1)), "larger than 262144 bytes");
     }
 }
