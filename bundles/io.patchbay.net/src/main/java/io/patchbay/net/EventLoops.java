@@ -69,14 +69,15 @@ public final class EventLoops implements MetricSource {
     public EventLoops(Map<String, Object> properties) {
         settings = liveSettings.load(properties);
         transport = selectTransport(settings.transport());
-        int count =
-                settings.threads() == 0
-                        ? Runtime.getRuntime().availableProcessors()
-                        : settings.threads();
+        int count = loopCount(settings.threads(), MemoryPolicy.maxEventLoops());
+        // Routing holds a message twice: as it was received, and detached.
+        var largeMessages = new LargeMessageLimiter(MemoryPolicy.DOCUMENT.bytes() / 2);
         var threads = new DefaultThreadFactory("patchbay-loop", true);
         group = new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
         for (EventExecutor executor : group) {
-            loops.put(executor, new NettyLoop((EventLoop) executor, loops.size()));
+            loops.put(
+                    executor,
+                    new NettyLoop((EventLoop) executor, loops.size(), count, largeMessages));
             // A thread that started later could inherit a plug-in's context class loader.
             executor.execute(() -> {});
         }
@@ -85,6 +86,16 @@ public final class EventLoops implements MetricSource {
         NodeMemory.SHARED.setLimit(nodeBytes());
         watches = loops.values().stream().map(LoopWatchdog::watch).toList();
         LOG.info("Started {} event loops using {}", loops.size(), transport.name());
+    }
+
+    static int loopCount(int configured, int max) {
+        int wanted = configured == 0 ? Runtime.getRuntime().availableProcessors() : configured;
+        int count = Math.min(wanted, max);
+        if (count < configured) {
+            LOG.warn(
+                    "io.threads is {}, but the heap allows only {} event loops", configured, count);
+        }
+        return count;
     }
 
     /** Only validates the file, because all of its settings require a restart. */

@@ -14,10 +14,16 @@ public final class FrameBufferPool {
     static final int MAX_BYTES = 2 << 20;
     private static final int MAX_COUNT = 16;
     private static final int MIN_POOLED_BYTES = 8 * 1024;
+    private static final byte[] EMPTY = {};
 
     private final byte[][] idle = new byte[MAX_COUNT][];
+    private final long maxBytes;
     private int count;
     private int bytes;
+
+    FrameBufferPool(long maxBytes) {
+        this.maxBytes = Math.min(maxBytes, MAX_BYTES);
+    }
 
     /**
      * Returns a larger array and releases the given one to the pool.
@@ -42,6 +48,7 @@ public final class FrameBufferPool {
             byte[] candidate = idle[i];
             if (candidate.length >= length) {
                 idle[i] = idle[--count];
+                idle[count] = EMPTY;
                 bytes -= candidate.length;
                 return candidate;
             }
@@ -53,7 +60,7 @@ public final class FrameBufferPool {
     public void release(byte[] array) {
         if (array.length >= MIN_POOLED_BYTES
                 && count < MAX_COUNT
-                && bytes + array.length <= MAX_BYTES) {
+                && bytes + array.length <= maxBytes) {
             idle[count++] = array;
             bytes += array.length;
         }

@@ -6,10 +6,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.NodeMemory;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Arrays;
 
 /**
  * Base class of the transports' frame decoders. It buffers partial frames and input that arrives
@@ -25,6 +27,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     /** Input buffers up to this size are not worth an account. */
     private static final int UNCHARGED_BYTES = 256;
 
+    private static final Duration RETRY_DELAY = Duration.ofMillis(10);
+
     final NettyConnection connection;
     private final @Nullable Duration frameTimeout;
     private TrafficCounters.@Nullable PerLoop traffic;
@@ -34,6 +38,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Heartbeat heartbeat;
     private @Nullable MemoryAccount inboundAccount;
     private long chargedBytes;
+    private @Nullable LargeMessage waiting;
+    private boolean isProcessingLarge;
 
     protected byte[] buffer = EMPTY;
     protected int bufferedBytes;
@@ -42,6 +48,15 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
      * Whether the buffer may contain complete frames, so that new input must be queued behind them.
      */
     protected boolean hasBacklog;
+
+    /** Processes a message on the event loop. */
+    public interface MessageProcessor {
+        /** The array is valid only during the call. */
+        void process(byte[] data, int offset, int length);
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record LargeMessage(byte[] data, int offset, int length, MessageProcessor processor) {}
 
     /**
      * Creates the handler.
@@ -123,6 +138,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         discardBuffer();
+        waiting = null;
         closeInboundAccount();
         if (frameTimer != null) {
             frameTimer.cancel();
@@ -154,7 +170,12 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
      * Cluster links, which have no frame timeout, are exempt.
      */
     protected final void chargeInput() {
-        long bytes = inputCapacity();
+        chargeInput(0);
+    }
+
+    private void chargeInput(long additionalBytes) {
+        long bytes =
+                inputCapacity() + additionalBytes + (waiting == null ? 0 : waiting.data.length);
         if (bytes <= UNCHARGED_BYTES || frameTimeout == null || !connection.channel().isActive()) {
             closeInboundAccount();
             return;
@@ -177,13 +198,96 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Releases the charge for a large message that has been taken out of the buffers to be
-     * delivered. It would otherwise take the room that its receivers need.
+     * Passes a message to the connection's handler, through {@link #processLarge} if it is large.
      */
-    public final void onDelivering(int messageLength) {
-        if (messageLength > NettyLoop.SCRATCH_BYTES) {
-            chargeInput();
+    public final void deliverMessage(byte[] data, int offset, int length) {
+        if (length > LargeMessageLimiter.SMALL_MESSAGE_BYTES && !isProcessingLarge) {
+            processLarge(data, offset, length, length, this::deliverMessage);
+        } else if (connection.handler() != null) {
+            connection.handler().receive(data, offset, length);
         }
+    }
+
+    /**
+     * Processes a message as soon as the {@link LargeMessageLimiter} admits it and the event loops'
+     * queues have room. Until then, reading is paused and the message is charged as input.
+     *
+     * @param data may be reused after this call only if it is small enough for the {@link
+     *     FrameBufferPool}
+     * @param size the maximum size of the message in bytes, after decompression
+     */
+    public final void processLarge(
+            byte[] data, int offset, int length, int size, MessageProcessor processor) {
+        LargeMessageLimiter limiter = connection.loop().largeMessages();
+        var message = new LargeMessage(data, offset, length, processor);
+        if (!NodeMemory.SHARED.isCongested() && limiter.tryAcquire(size)) {
+            try {
+                process(message);
+            } finally {
+                limiter.release(size);
+            }
+            return;
+        }
+        waiting =
+                data.length > FrameBufferPool.MAX_BYTES
+                        ? message
+                        : new LargeMessage(
+                                Arrays.copyOfRange(data, offset, offset + length),
+                                0,
+                                length,
+                                processor);
+        connection.setPausedByCongestion(true);
+        chargeInput();
+        awaitTurn(size);
+    }
+
+    private void awaitTurn(int size) {
+        NettyLoop loop = connection.loop();
+        loop.largeMessages().acquire(size, () -> loop.execute(() -> onTurn(size)));
+    }
+
+    private void onTurn(int size) {
+        try {
+            LargeMessage message = waiting;
+            if (message == null || connection.isClosing()) {
+                waiting = null;
+            } else if (NodeMemory.SHARED.isCongested() || connection.isPausedByOthers()) {
+                connection.loop().schedule(() -> awaitTurn(size), RETRY_DELAY);
+            } else {
+                waiting = null;
+                connection.setPausedByCongestion(false);
+                process(message);
+                chargeInput();
+            }
+        } catch (RuntimeException e) {
+            connection.channel().pipeline().fireExceptionCaught(e);
+        } finally {
+            connection.loop().largeMessages().release(size);
+        }
+    }
+
+    private void process(LargeMessage message) {
+        // Releases the charge for the message, which would take the room that its receivers need.
+        chargeInput();
+        isProcessingLarge = true;
+        try {
+            message.processor.process(message.data, message.offset, message.length);
+        } finally {
+            isProcessingLarge = false;
+        }
+    }
+
+    /**
+     * Charges a large input buffer before it grows, because all event loops may grow one at once.
+     *
+     * @return false if the connection was aborted instead
+     */
+    public final boolean admitsGrowth(long bytes) {
+        if (bytes <= LargeMessageLimiter.SMALL_MESSAGE_BYTES) {
+            return true;
+        }
+        chargeInput(bytes);
+        return inboundAccount == null || !inboundAccount.isShed();
     }
 
     private void closeInboundAccount() {
@@ -196,14 +300,19 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     /** Appends bytes to the buffer; {@code expectedSize} is a hint for its final size. */
     protected final void append(ByteBuf in, int length, int expectedSize) {
-        ensureCapacity(bufferedBytes + length, expectedSize);
+        if (!ensureCapacity(bufferedBytes + length, expectedSize)) {
+            in.skipBytes(in.readableBytes());
+            return;
+        }
         in.readBytes(buffer, bufferedBytes, length);
         bufferedBytes += length;
     }
 
     /** Appends bytes to the buffer; {@code expectedSize} is a hint for its final size. */
     protected final void append(byte[] data, int from, int length, int expectedSize) {
-        ensureCapacity(bufferedBytes + length, expectedSize);
+        if (!ensureCapacity(bufferedBytes + length, expectedSize)) {
+            return;
+        }
         System.arraycopy(data, from, buffer, bufferedBytes, length);
         bufferedBytes += length;
     }
@@ -212,11 +321,17 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
      * Grows the buffer if necessary.
      *
      * @param expectedSize the estimated final size, to avoid over-allocation
+     * @return false if the connection was aborted instead
      */
-    private void ensureCapacity(int minCapacity, int expectedSize) {
+    private boolean ensureCapacity(int minCapacity, int expectedSize) {
         if (minCapacity > buffer.length) {
+            long capacity = Math.max(minCapacity, Math.min(2L * minCapacity, expectedSize));
+            if (!admitsGrowth(capacity - buffer.length)) {
+                return false;
+            }
             buffer = connection.growFrameBuffer(buffer, bufferedBytes, minCapacity, expectedSize);
         }
+        return true;
     }
 
     /**

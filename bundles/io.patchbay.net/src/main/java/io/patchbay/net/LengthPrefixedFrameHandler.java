@@ -41,6 +41,9 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
 
     /** Delivers buffered frames. Returns whether no complete frame remains. */
     public final boolean drainBacklog() {
+        if (!hasBacklog) {
+            return true; // avoids copying a partial frame
+        }
         int length = bufferedBytes;
         byte[] data = detachBuffer();
         int end = deliverFrames(data, 0, length);
@@ -88,7 +91,6 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
         fillBuffer(in, frameSize);
         if (bufferedBytes == frameSize) {
             byte[] frame = detachBuffer();
-            onDelivering(frameSize);
             onFrameComplete();
             deliver(header, frame, HEADER_BYTES);
             connection.loop().frameBuffers().release(frame);

@@ -13,7 +13,9 @@ import java.time.Duration;
 @Description("Network I/O for all listeners.")
 record NetSettings(
         @Setting(key = "io.threads", byDefault = "0", max = "1024", restart = true)
-                @Description("Number of event loop threads. 0 means one per processor.")
+                @Description(
+                        "Number of event loop threads. 0 means one per processor. At most one"
+                                + " is started per 15 MiB of heap.")
                 int threads,
         @Setting(key = "io.transport", byDefault = "auto", restart = true)
                 @Description(

@@ -45,8 +45,6 @@ public abstract class NettyConnection implements SharingConnection {
     /** Is charged for connections that carry no session of this router, such as relay links. */
     private static final Uri NO_REALM = Uri.of("(none)");
 
-    private static final Duration CONGESTION_PAUSE = Duration.ofMillis(10);
-
     /**
      * Reading pauses if pending output exceeds this size after a pong, until the output has
      * drained.
@@ -403,20 +401,13 @@ public abstract class NettyConnection implements SharingConnection {
         }
     }
 
-    /** Returns whether large messages must wait until the event loops' queues have drained. */
-    public final boolean isCongested() {
-        return NodeMemory.SHARED.isCongested();
+    /** Returns whether reading is paused for another reason than a large message that waits. */
+    final boolean isPausedByOthers() {
+        return !handlerReading || pausedByTransport;
     }
 
-    /** Pauses reading briefly, after which {@link #drainBacklog} is called. */
-    public final void pauseForCongestion() {
-        if (!pausedByCongestion) {
-            setPausedByCongestion(true);
-            loop.schedule(() -> setPausedByCongestion(false), CONGESTION_PAUSE);
-        }
-    }
-
-    private void setPausedByCongestion(boolean paused) {
+    /** Pauses reading while a large message waits, or lifts that pause. */
+    final void setPausedByCongestion(boolean paused) {
         pausedByCongestion = paused;
         updateReading();
     }

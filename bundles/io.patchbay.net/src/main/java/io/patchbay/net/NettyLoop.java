@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.RecvByteBufAllocator;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,16 +26,19 @@ public final class NettyLoop implements EventLoopExecutor {
     private final EventLoop eventLoop;
     private final int index;
     private final byte[] scratch = new byte[SCRATCH_BYTES];
-    private final FrameBufferPool frameBuffers = new FrameBufferPool();
+    private final FrameBufferPool frameBuffers;
+    private final LargeMessageLimiter largeMessages;
     private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
     private final Runnable flush = this::flush;
     private final IncrementalTaskQueue deferredFlushes = new IncrementalTaskQueue(this);
     private List<NettyConnection> dirty = new ArrayList<>();
     private List<NettyConnection> flushing = new ArrayList<>();
 
-    NettyLoop(EventLoop eventLoop, int index) {
+    NettyLoop(EventLoop eventLoop, int index, int loopCount, LargeMessageLimiter largeMessages) {
         this.eventLoop = eventLoop;
         this.index = index;
+        this.frameBuffers = new FrameBufferPool(MemoryPolicy.frameBufferBytes(loopCount));
+        this.largeMessages = largeMessages;
     }
 
     @Override
@@ -80,6 +84,11 @@ public final class NettyLoop implements EventLoopExecutor {
      */
     public byte[] scratch() {
         return scratch;
+    }
+
+    /** Returns the limiter that all event loops share. Thread-safe. */
+    public LargeMessageLimiter largeMessages() {
+        return largeMessages;
     }
 
     /** Returns the pool of arrays for partial frames. Must be called on the event loop. */

@@ -83,4 +83,11 @@ class EventLoopsTest {
         assertThat(loops.workers().isShuttingDown()).isFalse();
         loops.close();
     }
+
+    @Test
+    void startsNoMoreLoopsThanTheHeapAllows() {
+        assertThat(EventLoops.loopCount(16, 17)).isEqualTo(16);
+        assertThat(EventLoops.loopCount(64, 17)).isEqualTo(17);
+        assertThat(EventLoops.loopCount(0, 1)).isEqualTo(1);
+    }
 }

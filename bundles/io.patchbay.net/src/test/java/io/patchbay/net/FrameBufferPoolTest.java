@@ -8,7 +8,7 @@ class FrameBufferPoolTest {
     private static final int SIZE = 64 * 1024;
     private static final byte[] START = {1, 2, 3};
 
-    private final FrameBufferPool buffers = new FrameBufferPool();
+    private final FrameBufferPool buffers = new FrameBufferPool(FrameBufferPool.MAX_BYTES);
 
     @Test
     void reusesReleasedArray() {

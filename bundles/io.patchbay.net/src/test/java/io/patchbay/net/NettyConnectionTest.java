@@ -23,7 +23,8 @@ import java.util.List;
 class NettyConnectionTest {
     private final List<String> calls = new ArrayList<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final NettyLoop loop = new NettyLoop(channel.eventLoop(), 0);
+    private final NettyLoop loop =
+            new NettyLoop(channel.eventLoop(), 0, 1, new LargeMessageLimiter(0));
     private final LengthPrefixedConnection connection = new LengthPrefixedConnection();
 
     @AfterEach

@@ -43,7 +43,8 @@ class SlowPeerTest {
                     }
                 }
             };
-    private final NettyLoop loop = new NettyLoop(channel.eventLoop(), 0);
+    private final NettyLoop loop =
+            new NettyLoop(channel.eventLoop(), 0, 1, new LargeMessageLimiter(0));
     private final NettyConnection connection =
             new NettyConnection(
                     channel,

@@ -124,7 +124,7 @@ enum FixedLimitScenario {
                 });
     }
 
-    private static String compressedFrame(String message) {
+    static String compressedFrame(String message) {
         var deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
         deflater.setInput(message.getBytes(ISO_8859_1));
         byte[] buffer = new byte[0xffff];

@@ -96,7 +96,7 @@ public enum MemoryPolicy {
     /** The tasks queued for all event loops. Senders are paused above this. */
     LOOP_QUEUES(Kind.CHARGED, 1, 8),
 
-    /** The tasks that paused senders have queued. Large compressed messages wait above this. */
+    /** The tasks that paused senders have queued. Large messages wait above this. */
     LOOP_QUEUES_EXCESS(Kind.CHARGED, 1, 8),
 
     /** The same tasks. Further messages are refused before they reach this. */
@@ -200,6 +200,16 @@ public enum MemoryPolicy {
     public static long objectBytes(long measuredBytes) {
         long bytes = Runtime.version().feature() < 25 ? measuredBytes / 8 * 9 : measuredBytes;
         return HEAP_BYTES > mib(32_736) ? bytes / 2 * 3 : bytes;
+    }
+
+    /** Returns how many event loops the heap allows. Each may cache about 1.5 MiB. */
+    public static int maxEventLoops() {
+        return (int) Math.max(1, HEAP_BYTES / mib(15));
+    }
+
+    /** Returns the bytes of idle frame buffers that each of that many event loops may keep. */
+    public static long frameBufferBytes(int loopCount) {
+        return HEAP_BYTES / 64 / loopCount;
     }
 
     /** Returns the size of this share in this process, in bytes. */

@@ -52,13 +52,9 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
 
     @Override
     protected void deliver(int header, byte[] data, int offset) {
-        ConnectionHandler handler = connection.handler();
         switch (RawSocketFrameHeader.type(header)) {
-            case RawSocketFrameHeader.MESSAGE -> {
-                if (handler != null) {
-                    handler.receive(data, offset, RawSocketFrameHeader.length(header));
-                }
-            }
+            case RawSocketFrameHeader.MESSAGE ->
+                    deliverMessage(data, offset, RawSocketFrameHeader.length(header));
             case RawSocketFrameHeader.PING ->
                     connection.pong(data, offset, RawSocketFrameHeader.length(header));
             default -> {} // PONG: the heartbeat has already recorded the read.

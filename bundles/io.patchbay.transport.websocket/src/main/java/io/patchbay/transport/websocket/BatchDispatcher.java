@@ -1,7 +1,6 @@
 package io.patchbay.transport.websocket;
 
 import io.patchbay.api.serializer.BatchReader;
-import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.wamp.format.MalformedDocumentException;
 
 import org.jspecify.annotations.Nullable;
@@ -68,11 +67,10 @@ final class BatchDispatcher {
 
     private void deliver(BatchReader batch) {
         int yieldPosition = batch.position() + MAX_BYTES_PER_ITERATION;
-        ConnectionHandler handler = connection.handler();
-        while (handler != null && connection.isReading() && batch.hasNext()) {
+        while (connection.handler() != null && connection.isReading() && batch.hasNext()) {
             batch.next();
             connection.setBatchSeparator(batch.separator());
-            handler.receive(batch.data(), batch.offset(), batch.length());
+            connection.reader().deliverMessage(batch.data(), batch.offset(), batch.length());
             if (batch.position() >= yieldPosition && batch.hasNext()) {
                 connection.yieldToEventLoop();
             }

@@ -1,5 +1,7 @@
 package io.patchbay.transport.websocket;
 
+import io.patchbay.net.FrameHandler;
+import io.patchbay.net.LargeMessageLimiter;
 import io.patchbay.wamp.format.Utf8;
 
 import org.jspecify.annotations.Nullable;
@@ -14,8 +16,8 @@ import java.util.zip.DataFormatException;
 final class MessageAssembler {
     private static final byte[] EMPTY = {};
 
-    /** The size up to which a message is decompressed even while the node is congested. */
-    private static final int SMALL_MESSAGE_BYTES = 64 * 1024;
+    /** The highest compression ratio of DEFLATE. */
+    private static final long MAX_EXPANSION = 1032;
 
     private final WebSocketConnection connection;
     private final int opcode;
@@ -28,9 +30,6 @@ final class MessageAssembler {
     private boolean fragmented;
     private boolean compressed;
     private boolean ascii;
-
-    /** A compressed message that waits for the end of congestion. */
-    private byte @Nullable [] deferred;
 
     /**
      * Creates the assembler.
@@ -52,24 +51,13 @@ final class MessageAssembler {
         this.frameLimit = settings.frameLimitBytes();
     }
 
-    /** Returns whether an earlier message or batch must be delivered first. */
+    /** Returns whether an earlier batch must be delivered first. */
     boolean hasBacklog() {
-        return deferred != null || (batchDispatcher != null && batchDispatcher.hasBacklog());
+        return batchDispatcher != null && batchDispatcher.hasBacklog();
     }
 
-    /** Resumes delivery of a buffered message or batch. Returns whether nothing remains. */
+    /** Resumes delivery of a buffered batch. Returns whether nothing remains. */
     boolean drainBacklog() {
-        byte[] message = deferred;
-        if (message != null && !connection.isClosing()) {
-            if (connection.isCongested()) {
-                connection.pauseForCongestion();
-                return false;
-            }
-            deferred = null;
-            completeMessage(message, 0, message.length);
-            return !hasBacklog();
-        }
-        deferred = null;
         return batchDispatcher == null || batchDispatcher.drainBacklog();
     }
 
@@ -78,13 +66,9 @@ final class MessageAssembler {
         return fragmented;
     }
 
-    /**
-     * Returns the bytes held for an incomplete or deferred message or a partially delivered batch.
-     */
+    /** Returns the bytes held for an incomplete message or a partially delivered batch. */
     long capacity() {
-        return fragments.length
-                + (deferred == null ? 0 : deferred.length)
-                + (batchDispatcher == null ? 0 : batchDispatcher.capacity());
+        return fragments.length + (batchDispatcher == null ? 0 : batchDispatcher.capacity());
     }
 
     void reset() {
@@ -152,47 +136,43 @@ final class MessageAssembler {
             fragmented = true;
         }
         ascii &= isAscii;
-        append(data, offset, header.length());
-        if (header.isFinal()) {
+        if (append(data, offset, header.length()) && header.isFinal()) {
             byte[] message = fragments;
             int length = fragmentsLength;
             reset();
-            connection.reader().onDelivering(length);
             completeMessage(message, 0, length);
         }
     }
 
-    private void append(byte[] data, int offset, int length) {
+    private boolean append(byte[] data, int offset, int length) {
         int needed = fragmentsLength + length;
         if (needed > fragments.length) {
             int doubled = (int) Math.min(2L * fragments.length, messageLimit);
-            fragments = Arrays.copyOf(fragments, Math.max(needed, doubled));
+            int capacity = Math.max(needed, doubled);
+            if (!connection.reader().admitsGrowth((long) capacity - fragments.length)) {
+                return false;
+            }
+            fragments = Arrays.copyOf(fragments, capacity);
         }
         System.arraycopy(data, offset, fragments, fragmentsLength, length);
         fragmentsLength = needed;
+        return true;
     }
 
     private void completeMessage(byte[] data, int offset, int length) {
         if (compressed && compression != null) {
-            inflate(compression, data, offset, length);
+            int limit = Math.min(messageLimit(), LargeMessageLimiter.SMALL_MESSAGE_BYTES);
+            inflate(compression, data, offset, length, limit);
         } else {
             deliver(data, offset, length, ascii);
         }
     }
 
-    private void inflate(PerMessageDeflate codec, byte[] data, int offset, int length) {
-        // A sender is paused only after its message is queued for another event loop. Compressed
-        // messages are so small that a single round of reads could otherwise fill the heap.
-        boolean onlySmall = messageLimit() > SMALL_MESSAGE_BYTES && connection.isCongested();
-        if (onlySmall && codec.contextTakeover()) {
-            defer(data, offset, length); // a trial would corrupt the context
-            return;
-        }
+    private void inflate(PerMessageDeflate codec, byte[] data, int offset, int length, int limit) {
         try {
-            int limit = onlySmall ? SMALL_MESSAGE_BYTES : messageLimit();
             int inflated = codec.inflate(data, offset, length, limit);
-            if (inflated == MessageInflater.TOO_BIG && onlySmall) {
-                defer(data, offset, length);
+            if (inflated == MessageInflater.TOO_BIG && limit < messageLimit()) {
+                inflateLarge(codec, data, offset, length);
             } else if (inflated == MessageInflater.TOO_BIG) {
                 connection.reserveMemory(2L * messageLimit()); // the inflater keeps its buffer
 
@@ -209,9 +189,11 @@ final class MessageAssembler {
         }
     }
 
-    private void defer(byte[] data, int offset, int length) {
-        deferred = Arrays.copyOfRange(data, offset, offset + length);
-        connection.pauseForCongestion();
+    private void inflateLarge(PerMessageDeflate codec, byte[] data, int offset, int length) {
+        int size = (int) Math.min(messageLimit(), MAX_EXPANSION * length);
+        FrameHandler.MessageProcessor inflater =
+                (bytes, from, count) -> inflate(codec, bytes, from, count, messageLimit());
+        connection.reader().processLarge(data, offset, length, size, inflater);
     }
 
     private void deliver(byte[] data, int offset, int length, boolean isAscii) {
@@ -221,8 +203,8 @@ final class MessageAssembler {
             reject(CloseCode.INVALID_DATA, "text message is not valid UTF-8");
         } else if (batchDispatcher != null) {
             batchDispatcher.dispatch(data, offset, length);
-        } else if (connection.handler() != null) {
-            connection.handler().receive(data, offset, length);
+        } else {
+            connection.reader().deliverMessage(data, offset, length);
         }
     }
 

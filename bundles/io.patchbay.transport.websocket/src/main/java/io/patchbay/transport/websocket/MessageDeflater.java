@@ -7,6 +7,7 @@ import java.util.zip.Deflater;
  * Compresses messages (RFC 7692 section 7.2.1). Not thread-safe; holds native memory until closed.
  */
 final class MessageDeflater implements AutoCloseable {
+    private static final byte[] EMPTY = {};
     private static final int MIN_BUFFER_BYTES = 4 * 1024;
     static final int MAX_RETAINED_BYTES = 256 * 1024;
 
@@ -24,9 +25,6 @@ final class MessageDeflater implements AutoCloseable {
      * Compresses a message given as a head and a tail into {@link #output}, and returns the length.
      */
     int deflate(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
-        if (buffer.length > MAX_RETAINED_BYTES) {
-            buffer = new byte[MIN_BUFFER_BYTES];
-        }
         length = 0;
         deflater.setInput(head, 0, headLength);
         while (!deflater.needsInput()) {
@@ -36,12 +34,20 @@ final class MessageDeflater implements AutoCloseable {
         do {
             drain(Deflater.SYNC_FLUSH);
         } while (length == buffer.length);
+        deflater.setInput(EMPTY); // drops the reference to the message
         return length - TAIL_BYTES;
     }
 
     /** Returns the output buffer, which is valid until the next message. */
     byte[] output() {
         return buffer;
+    }
+
+    /** Releases the output buffer if it is large, so that an idle connection does not retain it. */
+    void releaseLargeBuffer() {
+        if (buffer.length > MAX_RETAINED_BYTES) {
+            buffer = new byte[MIN_BUFFER_BYTES];
+        }
     }
 
     /** Resets the compression context. */

@@ -22,15 +22,30 @@ final class MessageInflater implements AutoCloseable {
     private byte[] buffer = new byte[MIN_BUFFER_BYTES];
     private int length;
 
+    /** The bytes of the current message and its trailer that have been decompressed. */
+    private int consumed;
+
+    private boolean isSuspended;
+
     /**
-     * Decompresses a message into {@link #output}.
+     * Decompresses a message into {@link #output}. After {@link #TOO_BIG} and without a {@link
+     * #reset}, the next call must pass the same message, and continues it.
      *
      * @return the length, or {@link #TOO_BIG} as soon as the output exceeds the limit
      */
     int inflate(byte[] data, int offset, int dataLength, int limit) throws DataFormatException {
 
-        length = 0;
-        boolean fits = feed(data, offset, dataLength, limit) && feed(TAIL, 0, TAIL.length, limit);
+        if (!isSuspended) {
+            length = 0;
+            consumed = 0;
+        }
+        int done = Math.min(consumed, dataLength);
+        boolean fits = feed(data, offset + done, dataLength - done, limit);
+        if (fits) {
+            done = consumed - dataLength;
+            fits = feed(TAIL, done, TAIL.length - done, limit);
+        }
+        isSuspended = !fits;
         return fits ? length : TOO_BIG;
     }
 
@@ -48,6 +63,7 @@ final class MessageInflater implements AutoCloseable {
 
     /** Resets the decompression context. */
     void reset() {
+        isSuspended = false;
         inflater.reset();
     }
 
@@ -63,16 +79,20 @@ final class MessageInflater implements AutoCloseable {
         while (true) {
             length += inflater.inflate(buffer, length, buffer.length - length);
             if (length > limit) {
+                consumed += dataLength - inflater.getRemaining();
+                inflater.setInput(TAIL, 0, 0); // drops the reference to the message
+
                 return false;
             }
             if (length == buffer.length) {
-                buffer = Arrays.copyOf(buffer, 2 * buffer.length);
+                buffer = Arrays.copyOf(buffer, (int) Math.min(2L * buffer.length, limit + 1L));
             } else if (inflater.finished()) {
                 // The peer may end a DEFLATE stream within a message and start another.
                 int remaining = inflater.getRemaining();
                 inflater.reset();
                 inflater.setInput(data, end - remaining, remaining);
             } else if (inflater.needsInput()) {
+                consumed += dataLength;
                 return true;
             } else {
                 throw new DataFormatException("Preset dictionaries are not supported");

@@ -1,5 +1,6 @@
 package io.patchbay.transport.websocket;
 
+import io.patchbay.net.LargeMessageLimiter;
 import io.patchbay.spi.transport.SharedMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import java.util.zip.DataFormatException;
 record PerMessageDeflate(
         MessageDeflater deflater,
         MessageInflater inflater,
+        LargeMessageLimiter limiter,
         int thresholdBytes,
         boolean contextTakeover)
         implements AutoCloseable {
@@ -40,10 +42,19 @@ record PerMessageDeflate(
      */
     int deflate(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
         int length = headLength + tailLength;
-        if (length < thresholdBytes) {
+        boolean isLarge = length > LargeMessageLimiter.SMALL_MESSAGE_BYTES;
+        // Compression is optional, so a large message does not wait for its turn.
+        if (length < thresholdBytes || (isLarge && !limiter.tryAcquire(length))) {
             return -1;
         }
-        int deflated = deflater.deflate(head, headLength, tail, tailOffset, tailLength);
+        int deflated;
+        try {
+            deflated = deflater.deflate(head, headLength, tail, tailOffset, tailLength);
+        } finally {
+            if (isLarge) {
+                limiter.release(length);
+            }
+        }
         if (contextTakeover) {
             // Later messages may refer to this one, so it must be sent compressed even if it grew.
             return deflated;
@@ -69,9 +80,12 @@ record PerMessageDeflate(
     }
 
     private byte[] deflateOrEmpty(byte[] plain) {
-        int length = deflater.deflate(plain, plain.length, plain, 0, 0);
+        int length = deflate(plain, plain.length, plain, 0, 0);
         deflater.reset();
-        return Arrays.copyOf(deflater.output(), length < plain.length ? length : 0);
+        byte[] deflated =
+                Arrays.copyOf(deflater.output(), length > 0 && length < plain.length ? length : 0);
+        deflater.releaseLargeBuffer();
+        return deflated;
     }
 
     byte[] deflated() {

@@ -18,11 +18,15 @@ final class PerMessageDeflateFactory implements AutoCloseable {
         int threshold = settings.thresholdBytes();
         if (settings.contextTakeover()) {
             return new PerMessageDeflate(
-                    new MessageDeflater(), new MessageInflater(), threshold, true);
+                    new MessageDeflater(),
+                    new MessageInflater(),
+                    loop.largeMessages(),
+                    threshold,
+                    true);
         }
         MessageDeflater deflater = deflaters.computeIfAbsent(loop, key -> new MessageDeflater());
         MessageInflater inflater = inflaters.computeIfAbsent(loop, key -> new MessageInflater());
-        return new PerMessageDeflate(deflater, inflater, threshold, false);
+        return new PerMessageDeflate(deflater, inflater, loop.largeMessages(), threshold, false);
     }
 
     /** Releases the shared deflaters and inflaters. All connections must already be closed. */

@@ -130,6 +130,9 @@ final class WebSocketConnection extends NettyConnection {
             writeFrame(FrameHeader.RSV1 | opcode, length)
                     .writeBytes(compression.deflated(), 0, length);
         }
+        if (compression != null) {
+            compression.deflater().releaseLargeBuffer();
+        }
     }
 
     /** Adopts the client's batch separator for outbound batches. */

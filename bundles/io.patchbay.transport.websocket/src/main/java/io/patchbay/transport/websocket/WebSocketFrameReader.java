@@ -63,10 +63,12 @@ final class WebSocketFrameReader extends FrameHandler {
         if (!assembler.drainBacklog()) {
             return false;
         }
-        int length = bufferedBytes;
-        byte[] data = detachBuffer();
-        decodeFrames(data, 0, length);
-        connection.loop().frameBuffers().release(data);
+        if (hasBacklog) {
+            int length = bufferedBytes;
+            byte[] data = detachBuffer();
+            decodeFrames(data, 0, length);
+            connection.loop().frameBuffers().release(data);
+        }
         afterRead();
         chargeInput();
         return !hasBacklog;
@@ -151,7 +153,6 @@ final class WebSocketFrameReader extends FrameHandler {
     private void deliverIfComplete() {
         if (bufferedBytes == header.size() + header.length()) {
             byte[] frame = detachBuffer();
-            onDelivering(header.length());
             deliverFrame(frame, 0);
             connection.loop().frameBuffers().release(frame);
             countDelivered(1);

@@ -9,6 +9,8 @@ import static io.patchbay.transport.websocket.WsClient.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.net.LargeMessageLimiter;
+import io.patchbay.net.NettyLoop;
 import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.NodeMemory;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -343,5 +346,41 @@ class PerMessageDeflateTest extends WsTest {
         byte[] bytes = new byte[length];
         new Random(length).nextBytes(bytes);
         return bytes;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheOrderOfMessagesThatWaitForOtherLoops(boolean takeover) throws IOException {
+        configure("compression.context.takeover", String.valueOf(takeover));
+        var random = new Random(1);
+        var messages = new ArrayList<byte[]>();
+        for (int length : new int[] {65_537, 1, 65_536, 65_538, 300_000, 3_000_000, 2}) {
+            byte[] message = new byte[length];
+            for (int i = 0; i < length; i += 5000) {
+                message[i] = (byte) random.nextInt();
+            }
+            messages.add(message);
+        }
+        byte[] first = {1};
+        try (WsClient client = connect("msgpack", OFFER)) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            LargeMessageLimiter limiter =
+                    peer.onLoop(connection -> ((NettyLoop) connection.loop()).largeMessages());
+            assertThat(limiter.tryAcquire(Integer.MAX_VALUE)).isTrue();
+
+            byte[] frames = compressedFrame(first);
+            for (byte[] message : messages) {
+                frames = WsClient.concat(frames, compressedFrame(message));
+            }
+            client.write(frames);
+
+            assertThat(peer.nextMessage()).isEqualTo(first);
+            int delivered = peer.onLoop(connection -> peer.queuedMessages());
+            assertThat(delivered).isZero();
+            limiter.release(Integer.MAX_VALUE);
+            for (byte[] message : messages) {
+                assertThat(peer.nextMessage()).isEqualTo(message);
+            }
+        }
     }
 }
