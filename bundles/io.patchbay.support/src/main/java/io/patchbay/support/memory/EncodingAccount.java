@@ -10,9 +10,8 @@ final class EncodingAccount implements Account {
         account = budget.openUnsheddable("the encoding of a message");
     }
 
-    /** Synchronized, because the event loops that deliver one event all ask at the same moment. */
     @Override
-    public synchronized boolean tryReserve(long bytes) {
+    public boolean tryReserve(long bytes) {
         return account.tryReserve(bytes, MemoryBudget.Use.DELIVERY);
     }
 

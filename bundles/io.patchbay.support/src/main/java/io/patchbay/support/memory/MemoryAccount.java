@@ -77,11 +77,18 @@ public final class MemoryAccount {
      * @return false if nothing was added; the caller must refuse the request
      */
     public boolean tryReserve(long more, Use use) {
-        if (bytes + more <= threshold(use) && budget.nodeHasRoom(bytes + more, more)) {
-            return reserve(more);
+        boolean isAdmitted;
+        boolean hasGrown;
+        // One lock for both steps, or every thread could take the same free memory.
+        synchronized (budget.lock) {
+            isAdmitted = bytes + more <= threshold(use) && budget.nodeHasRoom(bytes + more, more);
+            hasGrown = isAdmitted && grow(more);
         }
-        report(PressureAction.REFUSE);
-        return false;
+        if (!isAdmitted) {
+            report(PressureAction.REFUSE);
+            return false;
+        }
+        return enforceLimits(hasGrown);
     }
 
     /**
@@ -111,23 +118,29 @@ public final class MemoryAccount {
      * @return false if this account is shed or closed; the caller must not keep the data
      */
     public boolean reserve(long more) {
-        boolean fits;
+        return enforceLimits(grow(more));
+    }
+
+    private boolean grow(long more) {
         synchronized (budget.lock) {
-            if (!isActive()) {
-                return false;
-            }
-            long size = bytes + more;
-            fits = !isSheddable || budget.allowsGrowth(size, more);
+            boolean fits = isActive() && (!isSheddable || budget.allowsGrowth(bytes + more, more));
             if (fits) {
-                resize(size);
+                resize(bytes + more);
             }
+            return fits;
         }
-        if (fits) {
+    }
+
+    /**
+     * Sheds other accounts after growth, or else this one. Returns whether it may keep the data.
+     */
+    private boolean enforceLimits(boolean hasGrown) {
+        if (hasGrown) {
             budget.shedExcess();
         } else {
             shed();
         }
-        return !shed;
+        return hasGrown && !shed;
     }
 
     /** Adds bytes like {@link #reserve}, or subtracts them if the amount is negative. */
