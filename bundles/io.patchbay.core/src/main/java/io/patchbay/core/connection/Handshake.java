@@ -278,6 +278,10 @@ public final class Handshake {
     }
 
     private void startAuthentication(NamedMethod chosen, Principal principal) {
+        if (principal.isDynamic()
+                && !client.reserveMemory(principal.identity(method).authextra())) {
+            return;
+        }
         var request =
                 new AuthRequest(requestedRealm, id, hello.details(), client.info(), principal);
         runThrottledStep(

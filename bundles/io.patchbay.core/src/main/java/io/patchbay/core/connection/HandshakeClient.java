@@ -6,6 +6,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -61,6 +62,11 @@ public interface HandshakeClient {
 
     /** Ends the handshake after an unexpected exception in the router. */
     void onInternalError(Throwable cause);
+
+    /** Charges data that the handshake holds, or aborts it and returns {@code false}. */
+    default boolean reserveMemory(HeapSized data) {
+        return true;
+    }
 
     /** See {@link io.patchbay.api.transport.Connection#retainMemory}. */
     default Runnable retainMemory() {

@@ -21,6 +21,7 @@ import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.log.ClientFailure;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Abort;
 import io.patchbay.wamp.Message.Goodbye;
@@ -251,9 +252,9 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
                 "received " + RouterCounters.messageName(message.type()) + " " + when);
     }
 
-    /** Charges a message that the handshake holds; aborts if the budget has no room for it. */
-    private boolean reserveMemory(Message message) {
-        boolean reserved = connection.reserveMemory(message.heapSize());
+    @Override
+    public boolean reserveMemory(HeapSized data) {
+        boolean reserved = connection.reserveMemory(data.heapSize());
         if (!reserved) {
             reportAndAbort(
                     WampError.UNAVAILABLE,
