@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.patchbay.api.management.ManagementOperation;
@@ -37,8 +38,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
@@ -47,7 +50,7 @@ import java.util.stream.Stream;
  * waiting, and compares the growth of the live heap with the bytes that were charged. The core's
  * {@code HeapAccountingIT} does the same for messages, meta procedures and other nodes.
  */
-@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(120)
 class EntryPointMemoryIT {
     private static final int REQUESTS = 16;
 
@@ -99,6 +102,7 @@ class EntryPointMemoryIT {
             """;
 
     private static final Semaphore UPSTREAM_REQUESTS = new Semaphore(0);
+    private static final Queue<HttpExchange> UNANSWERED = new ConcurrentLinkedQueue<>();
 
     @TempDir private static Path folder;
     private static RouterProcess router;
@@ -109,6 +113,7 @@ class EntryPointMemoryIT {
     private static int mappings;
 
     private Flood flood;
+    private double idleBytes;
 
     /** Never answers. */
     private Peer callee;
@@ -135,11 +140,7 @@ class EntryPointMemoryIT {
     @BeforeAll
     static void start() throws Exception {
         upstream = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        upstream.createContext(
-                "/",
-                unanswered ->
-                        UPSTREAM_REQUESTS.release(
-                                unanswered.getRequestHeaders().containsKey("x-event-id") ? 0 : 1));
+        upstream.createContext("/", EntryPointMemoryIT::onUpstreamRequest);
         upstream.start();
         String url = "http://127.0.0.1:" + upstream.getAddress().getPort();
         TestCertificate identity = TestCertificate.create(folder, "localhost");
@@ -158,7 +159,7 @@ class EntryPointMemoryIT {
                         "realm = noisy\nbase.path = /auth\n")
                 .withConfig(
                         "io.patchbay.mcp-noisy.cfg",
-                        "realm = noisy\nurl = https://h/mcp\nauthorization.servers = https://h/auth\n");
+                        "realm = noisy\nurl = https://h/mcp\nauthorization.servers = https://h/auth\nuser.sessions.max = 100\n");
         router.deploy("io.patchbay.bridge.mqtt");
         router.start();
         jvm = new RouterJvm(router);
@@ -186,6 +187,14 @@ class EntryPointMemoryIT {
         }
     }
 
+    private static void onUpstreamRequest(HttpExchange exchange) {
+        UNANSWERED.add(exchange);
+        boolean isWebhook = exchange.getRequestHeaders().containsKey("x-event-id");
+        if (!isWebhook) {
+            UPSTREAM_REQUESTS.release();
+        }
+    }
+
     private static void post(String path, String json) throws Exception {
         admin.sendOk("POST", path, Json.read(json.getBytes(UTF_8)));
     }
@@ -200,7 +209,8 @@ class EntryPointMemoryIT {
     }
 
     @BeforeEach
-    void connect() throws IOException {
+    void connect() throws Exception {
+        idleBytes = router.metric("patchbay_memory_bytes");
         flood = new Flood(List.of(router), "noisy");
         callee = flood.join();
         for (String procedure : List.of("wait.call", "wait.login")) {
@@ -209,9 +219,20 @@ class EntryPointMemoryIT {
         }
     }
 
+    /** Memory that is freed during the next test would distort its result. */
     @AfterEach
     void disconnect() throws Exception {
+        callAndWait(flood.join(), "wamp.session.kill_all", "[]");
         flood.close();
+        RouterProcess.eventually()
+                .until(
+                        () -> {
+                            while (!UNANSWERED.isEmpty()) {
+                                UNANSWERED.remove().close();
+                            }
+                            return router.metric("patchbay_memory_bytes")
+                                    < idleBytes + SLACK_BYTES / 2;
+                        });
     }
 
     static Stream<Arguments> entryPoints() {
