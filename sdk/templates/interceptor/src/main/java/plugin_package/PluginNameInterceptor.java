@@ -34,7 +34,7 @@ public final class PluginNameInterceptor implements Interceptor {
     /** Runs on an event loop, so it must not block. */
     @Override
     public Verdict intercept(InterceptedMessage message) {
-        List<Object> args = message.payload().args();
+        List<Object> args = message.decode().args();
         if (message.isPassthru() || !isShortText(args)) {
             return Verdict.reject(
                     WampError.INVALID_ARGUMENT,

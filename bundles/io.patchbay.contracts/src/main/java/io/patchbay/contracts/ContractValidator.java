@@ -14,6 +14,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.Ambiguity;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -105,10 +106,17 @@ final class ContractValidator implements MetricSource {
             String problem = ambiguity.describe();
             return onViolation(message, entry, new Violation(ambiguity.field(), problem, problem));
         }
-        return validator
-                .validate(message)
-                .map(violation -> onViolation(message, entry, violation))
-                .orElseGet(Verdict::accept);
+        try {
+            return validator
+                    .validate(message)
+                    .map(violation -> onViolation(message, entry, violation))
+                    .orElseGet(Verdict::accept);
+        } catch (DecodeLimitException e) {
+            // The payload is not at fault, so this is no violation.
+            return entry.validation() == Validation.ENFORCE
+                    ? Verdict.reject(WampError.UNAVAILABLE, String.valueOf(e.getMessage()))
+                    : Verdict.accept();
+        }
     }
 
     /** The selector of a less specific entry also matches a procedure that is not validated. */

@@ -2,7 +2,7 @@ package io.patchbay.contracts;
 
 import io.patchbay.api.intercept.InterceptedMessage;
 import io.patchbay.api.schema.JsonSchema;
-import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
@@ -51,20 +51,25 @@ record PayloadValidator(JsonSchema args, JsonSchema kwargs) {
         }
     }
 
+    /**
+     * @throws DecodeLimitException if the realm has no memory for the validation
+     */
     Optional<Violation> validate(InterceptedMessage message) {
         // The receiver would unpack arguments that were not validated.
         if (message.isPassthru()) {
             return Optional.of(Violation.ofPayload("an opaque payload cannot be validated"));
         }
-        var budget = new DecodeBudget(MAX_BYTES, bytes -> true);
-        try {
-            Payload payload = message.payload().decoded(budget);
-            if (message.isContinuation() && payload.count() == 0) {
+        try (DecodeBudget budget = message.session().openDecodeBudget(MAX_BYTES)) {
+            DecodedPayload payload = message.payload().decode(budget);
+            if (message.isContinuation() && payload.isEmpty()) {
                 return Optional.empty(); // only ends a progressive call
             }
             return first("/args", args, payload.args(), budget)
                     .or(() -> first("/kwargs", kwargs, payload.kwargs(), budget));
         } catch (DecodeLimitException e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
             return Optional.of(Violation.ofPayload("the payload is too large to be validated"));
         }
     }

@@ -13,6 +13,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Ambiguity;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,14 @@ class ValidationTest {
         return isSelected
                 ? node.component.intercept(
                         new InterceptedMessage(
-                                kind, node.caller, uri, dict, payload, error, isContinuation))
+                                kind,
+                                node.caller,
+                                uri,
+                                dict,
+                                payload,
+                                error,
+                                isContinuation,
+                                new DecodeBudget()))
                 : Verdict.accept();
     }
 
@@ -199,7 +207,14 @@ class ValidationTest {
         node.load(document("api", validation, ENTRIES));
         var call =
                 new InterceptedMessage(
-                        MessageKind.CALL, node.caller, Uri.of("x"), Dict.EMPTY, VALID, null, false);
+                        MessageKind.CALL,
+                        node.caller,
+                        Uri.of("x"),
+                        Dict.EMPTY,
+                        VALID,
+                        null,
+                        false,
+                        new DecodeBudget());
 
         Verdict verdict =
                 node.component.interceptAmbiguous(call, new Ambiguity("/kwargs", "a repeated key"));

@@ -14,6 +14,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 
 import org.junit.jupiter.api.Test;
@@ -94,7 +95,8 @@ class TranscodingTest {
         for (Format to : FORMATS) {
             Payload received = roundTrip(payload, to);
 
-            assertThat(received.args()).hasSize(LARGE / list.length() + 1);
+            assertThat(received.decode(new DecodeBudget()).args())
+                    .hasSize(LARGE / list.length() + 1);
         }
     }
 

@@ -66,7 +66,14 @@ public abstract class InterceptorContract {
         return interceptor()
                 .intercept(
                         new InterceptedMessage(
-                                kind, session, target, Dict.EMPTY, payload, error, false));
+                                kind,
+                                session,
+                                target,
+                                Dict.EMPTY,
+                                payload,
+                                error,
+                                false,
+                                new DecodeBudget()));
     }
 
     private List<Selector> selectors() {

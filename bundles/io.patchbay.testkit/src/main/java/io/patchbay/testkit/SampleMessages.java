@@ -4,6 +4,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class SampleMessages {
 
     /** Decodes a payload, unless that would drop an explicitly empty element. */
     private static Payload valuesOf(Payload payload) {
-        Payload values = payload.decoded();
+        Payload values = payload.decode(new DecodeBudget()).toPayload();
         return values.count() == payload.count() ? values : payload;
     }
 

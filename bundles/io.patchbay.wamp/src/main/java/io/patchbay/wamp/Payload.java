@@ -29,6 +29,8 @@ public final class Payload implements HeapSized {
     public static final Payload EMPTY =
             new Payload(null, new byte[0], 0, 0, 0, List.of(), Map.of());
 
+    private static final int MAX_UNCHARGED_BYTES = 1 << 20;
+
     private final @Nullable Format format;
     private final byte[] bytes;
     private final int offset;
@@ -130,18 +132,22 @@ public final class Payload implements HeapSized {
     }
 
     /**
-     * Returns the positional arguments, or an empty list. An encoded payload is decoded on every
-     * call.
+     * Returns the positional arguments of a small payload, or an empty list. An encoded payload is
+     * decoded on every call, and no account is charged; see {@link #decode(DecodeBudget)}.
+     *
+     * @throws DecodeLimitException if the values need 1 MiB more than twice their encoding
      */
     public List<Object> args() {
-        return decoded().args;
+        return decodeSmall().args();
     }
 
-    /**
-     * Returns the keyword arguments, or an empty map. An encoded payload is decoded on every call.
-     */
+    /** Like {@link #args}, for the keyword arguments. */
     public Map<String, Object> kwargs() {
-        return decoded().kwargs;
+        return decodeSmall().kwargs();
+    }
+
+    private DecodedPayload decodeSmall() {
+        return decode(new DecodeBudget(MAX_UNCHARGED_BYTES + 2L * length));
     }
 
     /** Returns whether there is at least one keyword argument, without decoding any values. */
@@ -196,36 +202,6 @@ public final class Payload implements HeapSized {
     }
 
     /**
-     * Returns this payload in decoded form.
-     *
-     * @throws io.patchbay.wamp.format.DecodeLimitException if the decoded values would exceed the
-     *     memory limit
-     */
-    public Payload decoded() {
-        return format == null ? this : decoded(new DecodeBudget());
-    }
-
-    /** Like {@link #decoded()}, with the budget for the values that have to be decoded. */
-    public Payload decoded(DecodeBudget budget) {
-        return decoded(budget, Format::newReader);
-    }
-
-    /**
-     * Like {@link #decoded(DecodeBudget)}, for callers that decode many payloads.
-     *
-     * @param readers returns a reader for a format, which is used exclusively during this call
-     */
-    public Payload decoded(DecodeBudget budget, Function<Format, ValueReader> readers) {
-        if (format == null) {
-            return this;
-        }
-        ValueReader reader = readers.apply(format);
-        reader.resetToTail(bytes, offset, length, count);
-        List<Object> list = reader.hasNext() ? reader.readList(budget) : List.of();
-        return of(list, reader.hasNext() ? reader.readMap(budget) : Map.of());
-    }
-
-    /**
      * Writes the payload elements to the writer's open list.
      *
      * @param source a reader for {@link #format}, used exclusively during this call, or {@code
@@ -268,13 +244,12 @@ public final class Payload implements HeapSized {
     @Override
     public boolean equals(Object other) {
         return other instanceof Payload that
-                && args().equals(that.args())
-                && kwargs().equals(that.kwargs());
+                && decode(new DecodeBudget()).equals(that.decode(new DecodeBudget()));
     }
 
     @Override
     public int hashCode() {
-        return args().hashCode();
+        return decode(new DecodeBudget()).hashCode();
     }
 
     @Override

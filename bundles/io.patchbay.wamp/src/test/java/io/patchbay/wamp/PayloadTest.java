@@ -3,6 +3,7 @@ package io.patchbay.wamp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.wamp.codec.PlainFormat;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueWriter;
 
@@ -32,7 +33,7 @@ class PayloadTest {
 
         assertThat(payload.args()).isEqualTo(ARGS);
         assertThat(payload.kwargs()).isEqualTo(KWARGS);
-        assertThat(payload.decoded().format()).isNull();
+        assertThat(payload.decode(new DecodeBudget()).toPayload().format()).isNull();
     }
 
     @Test
@@ -66,7 +67,7 @@ class PayloadTest {
         Payload payload = Payload.of(ARGS, KWARGS);
 
         assertThat(payload.detach()).isSameAs(payload);
-        assertThat(payload.decoded()).isSameAs(payload);
+        assertThat(payload.decode(new DecodeBudget(0)).args()).isSameAs(payload.args());
     }
 
     @Test

@@ -62,6 +62,13 @@ class DecodingRulesTest {
                 "Payload",
                 "ValueReader",
                 "Json",
+                // Options and details, which the codec limits where they enter the cluster.
+                "MessageCodec",
+                "ChannelReader",
+                "HistoryEvent",
+                // Payloads of a few kilobytes, whose values are not kept.
+                "RelayElection",
+                "Trace",
                 // It evaluates the constants of a template, within a fixed cost.
                 "EvaluationContext");
     }

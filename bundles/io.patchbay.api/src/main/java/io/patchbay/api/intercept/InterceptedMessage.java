@@ -1,10 +1,12 @@
 package io.patchbay.api.intercept;
 
 import io.patchbay.api.session.Session;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.OpaquePayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param uri the topic or procedure
  * @param options the options of a PUBLISH or CALL, or the details of a RESULT or ERROR. A
  *     continuation has {@code progress} and the custom options of the call's first part
- * @param payload valid only during {@link Interceptor#intercept}. It may still be encoded, so call
- *     {@link Payload#decoded()} once instead of {@code args()} repeatedly. Decoded values may be
- *     shared and must not be modified
+ * @param payload valid only during {@link Interceptor#intercept}. It may still be encoded; see
+ *     {@link #decode}
  * @param error the error URI for {@link MessageKind#ERROR}, otherwise {@code null}
  * @param isContinuation whether this is a further part of a progressive call
+ * @param budget charges decoded values to the realm until the verdict has been applied
  */
 public record InterceptedMessage(
         MessageKind kind,
@@ -28,7 +30,17 @@ public record InterceptedMessage(
         Dict options,
         Payload payload,
         @Nullable Uri error,
-        boolean isContinuation) {
+        boolean isContinuation,
+        DecodeBudget budget) {
+    /**
+     * Returns the values of the payload. Each call decodes and charges them again.
+     *
+     * @throws io.patchbay.wamp.format.DecodeLimitException if they exceed the budget; the router
+     *     then rejects the message
+     */
+    public DecodedPayload decode() {
+        return payload.decode(budget);
+    }
 
     /** Returns whether further parts of this call, or further results, follow. */
     public boolean isProgress() {
@@ -43,11 +55,5 @@ public record InterceptedMessage(
      */
     public boolean isPassthru() {
         return options.get("ppt_scheme") != null || OpaquePayload.isAnnounced(options);
-    }
-
-    /** Returns a copy with another payload. */
-    public InterceptedMessage withPayload(Payload replacement) {
-        return new InterceptedMessage(
-                kind, session, uri, options, replacement, error, isContinuation);
     }
 }

@@ -25,7 +25,8 @@ import java.util.Map;
 final class CalleeSide {
     private static final Dict PROGRESS = Dict.of("progress", true);
     private static final String OVERLOADED = "the callee is overloaded";
-    private static final String TOO_LARGE = "the call exceeds the callee's maximum message size";
+    private static final String TOO_LARGE =
+            "the call exceeds the callee's maximum message size, or the memory to encode it";
 
     private CalleeSide() {}
 

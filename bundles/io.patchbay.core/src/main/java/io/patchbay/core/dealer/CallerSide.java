@@ -30,7 +30,8 @@ import java.util.function.Predicate;
 final class CallerSide {
     static final String CALLEE_LEFT = "the callee has left";
 
-    private static final String TOO_LARGE = "the result exceeds the caller's maximum message size";
+    private static final String TOO_LARGE =
+            "the result exceeds the caller's maximum message size, or the memory to encode it";
 
     private static final String SLOW = "the caller is not reading progressive results fast enough";
 

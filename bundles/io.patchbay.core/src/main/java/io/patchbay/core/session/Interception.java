@@ -18,6 +18,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.format.Ambiguity;
+import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.Format;
@@ -75,15 +76,29 @@ public record Interception(RouterSession session, MessageKind kind, Uri uri, Lis
             @Nullable Uri error,
             boolean isContinuation,
             RequestTrace trace) {
-        var message =
-                new InterceptedMessage(kind, session, uri, options, payload, error, isContinuation);
+        Payload current = payload;
         for (Entry entry : chain) {
-            switch (ask(entry.interceptor(), message)) {
+            Verdict verdict;
+            try (DecodeBudget budget = session.openDecodeBudget()) {
+                verdict =
+                        ask(
+                                entry.interceptor(),
+                                new InterceptedMessage(
+                                        kind,
+                                        session,
+                                        uri,
+                                        options,
+                                        current,
+                                        error,
+                                        isContinuation,
+                                        budget));
+            }
+            switch (verdict) {
                 case Verdict.Accept(String note) ->
                         report(trace, entry, "accepts", note, Payload.EMPTY);
                 case Verdict.Replace(Payload replacement) -> {
                     report(trace, entry, "transforms", "", replacement);
-                    message = message.withPayload(replacement);
+                    current = replacement;
                 }
                 case Verdict.Reject rejection -> {
                     String text = ErrorTextLimit.truncate(rejection.message());
@@ -94,7 +109,7 @@ public record Interception(RouterSession session, MessageKind kind, Uri uri, Lis
                 }
             }
         }
-        return new Passed(message.payload());
+        return new Passed(current);
     }
 
     /** Returns a verdict whose values can be encoded, so that no receiver fails on them. */
@@ -116,7 +131,9 @@ public record Interception(RouterSession session, MessageKind kind, Uri uri, Lis
                 encode(Payload.of(List.of(), rejection.kwargs().asMap()), null);
             }
             return verdict;
-        } catch (DecodeLimitException | EncodeLimitException e) {
+        } catch (DecodeLimitException e) {
+            return Verdict.reject(WampException.of(e).error(), String.valueOf(e.getMessage()));
+        } catch (EncodeLimitException e) {
             return TOO_LARGE;
         } catch (RuntimeException e) {
             PluginGuard.logFailure(
@@ -144,7 +161,9 @@ public record Interception(RouterSession session, MessageKind kind, Uri uri, Lis
         Format format = preferred != null && isInstalled ? preferred : formats.iterator().next();
         MessageCodec codec = session.loopState().codecs().of(format);
         try {
-            codec.encode(new Message.Result(1, Dict.EMPTY, payload));
+            codec.encode(
+                    new Message.Result(1, Dict.EMPTY, payload),
+                    session.policy().memory().encoding());
             byte[] bytes = codec.toBytes();
             return ((Message.Result) codec.decode(bytes, 0, bytes.length)).payload();
         } finally {

@@ -88,7 +88,8 @@ public final class OutboundQueue {
             return switch (this) {
                 case QUEUE_FULL -> "the receiver reads too slowly, and its queue is full";
                 case NO_MEMORY -> SessionMemory.EXHAUSTED;
-                case ACCEPTED, SENDER_PAUSED -> "the message exceeds the receiver's maximum size";
+                case ACCEPTED, SENDER_PAUSED ->
+                        "the message exceeds the receiver's maximum size, or the memory to encode it";
             };
         }
     }

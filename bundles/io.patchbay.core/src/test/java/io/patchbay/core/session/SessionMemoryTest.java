@@ -181,7 +181,7 @@ class SessionMemoryTest {
         }
         Message.Error refusal = sender.received(Message.Error.class).getFirst();
         assertThat(refusal.error()).isEqualTo(WampError.UNAVAILABLE);
-        assertThat(refusal.payload().decoded().args()).containsExactly(SessionMemory.EXHAUSTED);
+        assertThat(refusal.payload().args()).containsExactly(SessionMemory.EXHAUSTED);
 
         reader.received(Message.Invocation.class).forEach(call -> reader.yield(call.request()));
         kit.advance(Duration.ofSeconds(1));

@@ -492,8 +492,14 @@ public final class MessageCodec {
         encode(message, EncodeBudget.UNLIMITED);
     }
 
+    /**
+     * Like {@link #encode(Message)}, and charges large buffers to the account until {@link
+     * #release}.
+     *
+     * @throws EncodeLimitException if the account refuses them
+     */
     @SuppressWarnings("ReferenceEquality") // Formats are compared by identity.
-    private void encode(Message message, Account account) {
+    public void encode(Message message, Account account) {
         encodeBudget.reset(account);
         writer.reset();
         Payload payload =
