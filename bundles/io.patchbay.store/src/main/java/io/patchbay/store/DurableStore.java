@@ -52,6 +52,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private final ConcurrentHashMap<String, RecordTable> maps = new ConcurrentHashMap<>();
     private final WriteQueue queue;
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<RecordObserver> observers = new CopyOnWriteArrayList<>();
     private final StoreCounters counters = new StoreCounters();
     private final ProblemReporter problems = new ProblemReporter();
     private final BackupRunner backups = new BackupRunner(counters);
@@ -199,6 +200,17 @@ final class DurableStore implements LocalStore, AutoCloseable {
     public ListenerRegistration listen(ChangeListener listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
+    }
+
+    @Override
+    public ListenerRegistration observe(RecordObserver observer) {
+        observers.add(observer);
+        return () -> observers.remove(observer);
+    }
+
+    @Override
+    public synchronized void whileUnchanged(Runnable action) {
+        action.run();
     }
 
     @Override
@@ -382,12 +394,22 @@ final class DurableStore implements LocalStore, AutoCloseable {
         return contents;
     }
 
-    private void applyToMemory(Map<String, byte @Nullable []> contents) {
-        contents.forEach(
-                (name, content) -> {
-                    var record = new StoredRecord(name, new byte[0]);
-                    table(record.map()).set(record.key(), content);
-                });
+    private synchronized void applyToMemory(Map<String, byte @Nullable []> contents) {
+        contents.forEach(this::applyToMemory);
+    }
+
+    private void applyToMemory(String name, byte @Nullable [] content) {
+        var record = new StoredRecord(name, new byte[0]);
+        byte[] previous = table(record.map()).set(record.key(), content);
+        for (RecordObserver observer : observers) {
+            observer.changed(
+                    new Change(record.map(), record.key(), valueOf(name, content)),
+                    valueOf(name, previous));
+        }
+    }
+
+    private static byte @Nullable [] valueOf(String name, byte @Nullable [] content) {
+        return content == null ? null : new StoredRecord(name, content).value();
     }
 
     private void notifyListeners(List<Change> changes) {

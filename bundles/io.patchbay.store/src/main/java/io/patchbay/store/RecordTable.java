@@ -85,12 +85,16 @@ final class RecordTable implements RecordMap {
         corruptKeys.add(key);
     }
 
-    /** Sets the content of a record, or removes the record if the content is {@code null}. */
-    void set(String key, byte @Nullable [] content) {
+    /**
+     * Sets the content of a record, or removes the record if the content is {@code null}. Returns
+     * the previous content.
+     */
+    byte @Nullable [] set(String key, byte @Nullable [] content) {
         byte[] previous = content == null ? contents.remove(key) : contents.put(key, content);
         size.addAndGet((content == null ? 0 : 1) - (previous == null ? 0 : 1));
         bytes.addAndGet(sizeOf(key, content) - sizeOf(key, previous));
         corruptKeys.remove(key);
+        return previous;
     }
 
     private static long sizeOf(String key, byte @Nullable [] content) {

@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class MemoryStore implements LocalStore {
     private final Map<String, MemoryRecordMap> maps = new ConcurrentHashMap<>();
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<RecordObserver> observers = new CopyOnWriteArrayList<>();
     private final Map<Path, List<Change>> backups = new ConcurrentHashMap<>();
     private volatile int commits;
     private volatile int restores;
@@ -111,11 +112,12 @@ public final class MemoryStore implements LocalStore {
         validate(changes);
         for (Change change : changes) {
             byte[] value = change.value();
-            if (value == null) {
-                records(change.map()).contents.remove(change.key());
-            } else {
-                records(change.map()).contents.put(change.key(), value);
-            }
+            Map<String, byte[]> contents = records(change.map()).contents;
+            byte[] previous =
+                    value == null
+                            ? contents.remove(change.key())
+                            : contents.put(change.key(), value);
+            observers.forEach(observer -> observer.changed(change, previous));
         }
         commits++;
         listeners.forEach(listener -> listener.committed(changes));
@@ -126,6 +128,17 @@ public final class MemoryStore implements LocalStore {
     public ListenerRegistration listen(ChangeListener listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
+    }
+
+    @Override
+    public ListenerRegistration observe(RecordObserver observer) {
+        observers.add(observer);
+        return () -> observers.remove(observer);
+    }
+
+    @Override
+    public synchronized void whileUnchanged(Runnable action) {
+        action.run();
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.patchbay.spi.store;
 
+import io.patchbay.api.listener.ListenerRegistration;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
@@ -38,4 +42,25 @@ public interface LocalStore extends Store {
 
     /** Returns the error with which commits currently fail, or empty if the disk is usable. */
     Optional<StoreException> failure();
+
+    /** Adds an observer of all subsequent changes, including those of a restore. */
+    ListenerRegistration observe(RecordObserver observer);
+
+    /**
+     * Runs an action on the calling thread while no record changes and no observer runs. Commits
+     * wait for the action, so it must not wait for them.
+     */
+    void whileUnchanged(Runnable action);
+
+    /** An observer of single records. It runs on the store's thread and must not block or throw. */
+    @ConsumerType
+    @FunctionalInterface
+    interface RecordObserver {
+        /**
+         * Called when a change is visible, and before the next one is applied.
+         *
+         * @param previous the replaced value, or {@code null} if it was absent or corrupt
+         */
+        void changed(Change change, byte @Nullable [] previous);
+    }
 }
