@@ -9,6 +9,7 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.Store;
+import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,10 +34,11 @@ import java.util.concurrent.CompletableFuture;
  * The durable subscriptions in the replicated store. Of concurrent acknowledgements the latest
  * wins, which can only cause duplicates. Confined to the thread of the logs.
  *
- * <p>At most one commit is in flight, so that readers cannot fill the write queue of the store.
+ * <p>At most one batch of commits is in flight, so that readers cannot fill the write queue of the
+ * store.
  *
- * <p>A key consists of the hashes of the realm, the user and the name, so that quotas count by
- * prefix. The last two are the ID for operators.
+ * <p>A key consists of the realm and the hashes of its generation, the user and the name, so that
+ * quotas count by prefix. The last two are the ID for operators.
  */
 final class DurableSubscriptions {
     static final String MAP = "history.subscriptions";
@@ -54,16 +57,25 @@ final class DurableSubscriptions {
     /** The reads that will store their position once it is validated, by key. */
     private final Map<String, Set<PendingRead>> unvalidated = new HashMap<>();
 
-    private CompletableFuture<Void> nextCommit = new CompletableFuture<>();
-    private boolean isCommitting;
+    /** The results of the writes that are not yet part of a commit, by key. */
+    private final Map<String, CompletableFuture<Void>> waiting = new HashMap<>();
+
+    private int runningCommits;
     private volatile long expired;
 
     /** A change of a record; a deletion if the value is {@code null}. */
     private record Write(@Nullable DurableSubscription value, CompletableFuture<Void> stored) {}
 
+    /**
+     * The writes that share a commit. If the store refuses the new subscriptions of a full realm,
+     * that must not fail other realms, acknowledgements or deletions.
+     */
+    private record CommitGroup(String realm, boolean exists, boolean isDeletion) {}
+
     DurableSubscriptions(Store store, LogContext context) {
         this.store = store;
         this.context = context;
+        store.declare(() -> MAP);
     }
 
     /** Returns the number of subscriptions that this node has expired. Thread-safe. */
@@ -72,7 +84,7 @@ final class DurableSubscriptions {
     }
 
     static String realmPrefix(Uri realm, long generation) {
-        return Keys.hex(Keys.of(realm, generation));
+        return realm + "\0" + Keys.hex(Keys.of(generation));
     }
 
     private static String userPrefix(SubscriptionName name) {
@@ -264,27 +276,38 @@ final class DurableSubscriptions {
 
     /** Stores or deletes records. The future fails with a {@link WampException}. */
     private CompletableFuture<Void> write(List<String> keys, @Nullable DurableSubscription value) {
-        var write = new Write(value, nextCommit);
-        keys.forEach(key -> pending.put(key, write));
-        if (!isCommitting) {
+        var commits = new ArrayList<CompletableFuture<Void>>();
+        for (String key : keys) {
+            // A write that replaces a waiting one shares its result.
+            CompletableFuture<Void> stored =
+                    waiting.computeIfAbsent(key, absent -> new CompletableFuture<>());
+            pending.put(key, new Write(value, stored));
+            commits.add(stored);
+        }
+        if (runningCommits == 0) {
             commitWaitingWrites();
         }
-        return write.stored;
+        return CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Starts a commit of the writes that are not yet part of one. */
+    /** Starts the commits of the writes that are not yet part of one. */
     void commitWaitingWrites() {
-        CompletableFuture<Void> stored = nextCommit;
-        List<Change> changes =
-                pending.entrySet().stream()
-                        .filter(entry -> entry.getValue().stored == stored)
-                        .map(entry -> toChange(entry.getKey(), entry.getValue().value))
-                        .toList();
-        isCommitting = !changes.isEmpty();
-        if (isCommitting) {
-            nextCommit = new CompletableFuture<>();
-            store.commit(changes).whenComplete((done, failure) -> onCommitted(stored, failure));
+        var groups = new HashMap<CommitGroup, Map<String, Write>>();
+        for (String key : waiting.keySet()) {
+            Write write = Objects.requireNonNull(pending.get(key));
+            String realm = key.substring(0, Math.max(0, key.indexOf('\0')));
+            var group = new CommitGroup(realm, stored(key).isPresent(), write.value == null);
+            groups.computeIfAbsent(group, absent -> new HashMap<>()).put(key, write);
         }
+        waiting.clear();
+        runningCommits += groups.size();
+        groups.values().forEach(this::commit);
+    }
+
+    private void commit(Map<String, Write> writes) {
+        var changes = new ArrayList<Change>();
+        writes.forEach((key, write) -> changes.add(toChange(key, write.value)));
+        store.commit(changes).whenComplete((done, failure) -> onCommitted(writes, failure));
     }
 
     private Change toChange(String key, @Nullable DurableSubscription value) {
@@ -297,18 +320,29 @@ final class DurableSubscriptions {
     }
 
     /** Runs on the thread of the store, because that of the logs may have stopped. */
-    private void onCommitted(CompletableFuture<Void> stored, @Nullable Throwable failure) {
+    private void onCommitted(Map<String, Write> writes, @Nullable Throwable failure) {
         Runnable next =
                 () -> {
-                    pending.values().removeIf(write -> write.stored == stored);
-                    commitWaitingWrites();
+                    writes.forEach(pending::remove);
+                    if (--runningCommits == 0) {
+                        commitWaitingWrites();
+                    }
                 };
         context.loop().execute(next);
-        if (failure == null) {
-            stored.complete(null);
-        } else {
-            stored.completeExceptionally(
-                    Errors.unavailable("the store cannot write the durable subscription"));
+        for (Write write : writes.values()) {
+            if (failure == null) {
+                write.stored.complete(null);
+            } else {
+                write.stored.completeExceptionally(Errors.unavailable(describe(failure)));
+            }
         }
+    }
+
+    /** Omits the other messages of the store, which contain file names. */
+    private static String describe(Throwable failure) {
+        return WampException.unwrap(failure) instanceof StoreException e
+                        && e.reason() == StoreException.Reason.QUOTA_EXCEEDED
+                ? String.valueOf(e.getMessage())
+                : "the store cannot write the durable subscription";
     }
 }

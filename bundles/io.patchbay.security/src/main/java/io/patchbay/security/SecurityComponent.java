@@ -245,7 +245,6 @@ public final class SecurityComponent
                     liveSettings.get().adminPasswordFile(), authentication.hashExecutor());
             if (adminBootstrap.unmetCondition().isEmpty()) {
                 store.completeBootstrap(); // a failure is retried by the next check
-                repository.publishQuota();
             }
         } catch (RuntimeException e) {
             LOG.error("Failed to create the initial administrator; will retry", e);

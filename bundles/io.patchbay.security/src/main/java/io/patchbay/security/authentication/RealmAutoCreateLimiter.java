@@ -8,6 +8,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.operation.RealmAutoCreator;
 import io.patchbay.security.record.RealmRecord;
+import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Uri;
 
@@ -115,6 +116,8 @@ public final class RealmAutoCreateLimiter {
             case null -> LOG.info("Auto-created realm {} for client {}", uri, client.remote());
             case WampException rejection ->
                     LOG.warn("Rejected auto-creation of realm {}: {}", uri, rejection.text());
+            case StoreException e when e.reason() == StoreException.Reason.QUOTA_EXCEEDED ->
+                    LOG.warn("Rejected auto-creation of realm {}: {}", uri, e.getMessage());
             default ->
                     LOG.error("Failed to auto-create realm {}; rejecting the client", uri, cause);
         }

@@ -77,6 +77,11 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
         return name.split("[/#]", 2)[0];
     }
 
+    /** Returns whether this is an element of a set, or the order of its elements. */
+    public boolean isOfSet() {
+        return SET_FIELDS.contains(field);
+    }
+
     /** Returns whether this is a membership in the group named by {@link #member}. */
     public boolean isMembership() {
         return member != null && field.equals(GROUPS);

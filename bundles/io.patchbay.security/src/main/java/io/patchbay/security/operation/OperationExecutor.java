@@ -243,7 +243,7 @@ public final class OperationExecutor implements AutoCloseable {
         }
         listeners.forEach(listener -> listener.onPendingEvents(events));
         try {
-            if (!records.tryCommit(transaction).toCompletableFuture().join()) {
+            if (!tryCommit(transaction, tasks.size() == 1)) {
                 return false;
             }
         } catch (RuntimeException e) {
@@ -257,11 +257,25 @@ public final class OperationExecutor implements AutoCloseable {
         return true;
     }
 
+    /** Shrinks only a single operation, because the others of a batch may fit as they are. */
+    private boolean tryCommit(RecordTransaction transaction, boolean mayShrink) {
+        try {
+            return records.tryCommit(transaction).toCompletableFuture().join();
+        } catch (RuntimeException e) {
+            if (mayShrink && isOverQuota(e) && transaction.shrink()) {
+                return tryCommit(transaction, false);
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isOverQuota(RuntimeException failure) {
+        return failure.getCause() instanceof StoreException e
+                && e.reason() == StoreException.Reason.QUOTA_EXCEEDED;
+    }
+
     private void fail(List<Task<?>> tasks, RuntimeException failure) {
-        boolean isOverQuota =
-                failure.getCause() instanceof StoreException e
-                        && e.reason() == StoreException.Reason.QUOTA_EXCEEDED;
-        if (isOverQuota && tasks.size() > 1) {
+        if (isOverQuota(failure) && tasks.size() > 1) {
             // One realm's quota must not fail the other operations of the batch.
             tasks.forEach(task -> execute(List.of(task), false));
         } else {

@@ -22,11 +22,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -234,6 +237,46 @@ public final class RecordTransaction implements RecordView {
                 .isPresent()) {
             stored.write(id, null);
         }
+    }
+
+    /**
+     * Reduces what a transaction that removes records adds to the store, after a quota has refused
+     * it. Drops the tombstones and markers that only concern records which this node does not have,
+     * and removes the discarded records in the same commit, so that a new token can replace them.
+     *
+     * @return whether the transaction has changed
+     */
+    public boolean shrink() {
+        boolean hasDiscarded = !discarded.isEmpty();
+        discarded.keySet().forEach(id -> stored.write(id, null));
+        discarded.clear();
+        var removed = new TreeSet<RecordId>();
+        var droppable = new HashSet<RecordId>();
+        stored.writes.forEach(
+                (id, value) -> {
+                    if (value.isEmpty()) {
+                        boolean exists =
+                                stored.base.read(id).isPresent()
+                                        || stored.base.corruptIds(id.map()).contains(id);
+                        (exists ? removed : droppable).add(id);
+                    }
+                });
+        if (removed.isEmpty()) {
+            return false;
+        }
+        stored.writes.keySet().stream()
+                .filter(id -> id.map().equals(RecordId.REVOCATIONS) && !hasChildIn(id, removed))
+                .forEach(droppable::add);
+        stored.view = null;
+        return stored.writes.keySet().removeAll(droppable) || hasDiscarded;
+    }
+
+    private static boolean hasChildIn(RecordId marker, NavigableSet<RecordId> ids) {
+        RecordId prefix = marker.childPrefixes().getFirst();
+        RecordId next = ids.ceiling(prefix);
+        return next != null
+                && next.map().equals(prefix.map())
+                && next.key().startsWith(prefix.key());
     }
 
     WriteOrigin origin() {

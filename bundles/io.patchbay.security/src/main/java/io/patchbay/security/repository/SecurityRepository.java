@@ -8,7 +8,6 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.spi.store.WriteOrigin;
-import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -47,7 +46,6 @@ public final class SecurityRepository implements RecordView {
     private final RandomGenerator random;
     private final OrphanCleaner cleaner;
     private final ChangeFeed feed;
-    private final RecordQuota quota;
     private final AtomicReference<CompletableFuture<?>> lastCommit =
             new AtomicReference<>(CompletableFuture.completedFuture(true));
 
@@ -70,12 +68,7 @@ public final class SecurityRepository implements RecordView {
                         () -> store.peerNames().stream().allMatch(store::isSyncedWith),
                         this::transact);
         this.feed = new ChangeFeed(store, stored, cleaner::suspect);
-        this.quota = new RecordQuota(store, clock, MemoryPolicy.STORED_RECORDS.bytes());
-    }
-
-    /** Shares this node's record quota with the other nodes. Must be called periodically. */
-    public void publishQuota() {
-        quota.publishLimit();
+        SecurityMap.declareAll(store);
     }
 
     public Store store() {
@@ -149,16 +142,6 @@ public final class SecurityRepository implements RecordView {
         if (writes.isEmpty()) {
             return CompletableFuture.completedStage(true);
         }
-        Optional<Uri> fullRealm =
-                transaction.origin() == WriteOrigin.USER ? admit(transaction) : Optional.empty();
-        if (fullRealm.isPresent()) {
-            String message =
-                    "memory limit reached: the stored records of realm "
-                            + fullRealm.get()
-                            + " have exhausted their share of the heap";
-            return CompletableFuture.failedStage(
-                    new StoreException(StoreException.Reason.QUOTA_EXCEEDED, message, null));
-        }
         List<Change> reads = transaction.reads();
         var done = new CompletableFuture<Boolean>();
         return lastCommit
@@ -171,13 +154,6 @@ public final class SecurityRepository implements RecordView {
                                 isCommitted
                                         ? cleanUp(transaction)
                                         : CompletableFuture.completedStage(false));
-    }
-
-    /** Counts discarded records as removed, so that a full realm can replace expired tokens. */
-    private Optional<Uri> admit(RecordTransaction transaction) {
-        var changes = new ArrayList<>(transaction.writes());
-        transaction.discarded().keySet().forEach(id -> changes.add(id.remove()));
-        return quota.admit(changes);
     }
 
     private CompletionStage<Boolean> cleanUp(RecordTransaction committed) {

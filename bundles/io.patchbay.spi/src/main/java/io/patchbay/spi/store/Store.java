@@ -23,8 +23,9 @@ import java.util.concurrent.CompletionStage;
  * other nodes together, but this is not guaranteed. A {@link MergeRule} resolves concurrent
  * changes.
  *
- * <p>All methods are thread-safe and non-blocking. Stages complete and listeners run on the store's
- * thread, which must not be blocked; hand longer work to another executor.
+ * <p>All methods are thread-safe and, except for {@link #declare}, non-blocking. Stages complete
+ * and listeners run on the store's thread, which must not be blocked; hand longer work to another
+ * executor.
  */
 @ProviderType
 public interface Store {
@@ -37,12 +38,21 @@ public interface Store {
     RecordMap map(String name);
 
     /**
+     * Charges the records and tombstones of a map to their realms. Those of an undeclared map are
+     * charged to the master realm, so declare every map that clients of other realms can fill. Call
+     * this before the first write; it blocks while the existing records are counted. A declaration
+     * lasts until another one replaces it. A store without quotas ignores it.
+     */
+    default void declare(StoredMap map) {}
+
+    /**
      * Commits changes atomically. The stage completes once they will survive a machine crash; only
      * then do they become visible. Commits are applied in call order. Readers may observe the
      * changes of a commit one at a time. If a key is changed more than once, the last change wins.
      *
      * <p>On error the stage fails with {@link StoreException}. Unless the reason is {@link
-     * StoreException.Reason#OVERLOADED}, the changes may or may not be present after a restart.
+     * StoreException.Reason#OVERLOADED} or {@link StoreException.Reason#QUOTA_EXCEEDED}, the
+     * changes may or may not be present after a restart.
      *
      * @throws IllegalArgumentException if a map name, key or value is invalid; nothing is changed
      */

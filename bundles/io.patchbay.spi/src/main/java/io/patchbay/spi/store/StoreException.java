@@ -22,7 +22,10 @@ public final class StoreException extends RuntimeException {
         /** The write queue is full. Nothing was changed, and the operation can be retried. */
         OVERLOADED,
 
-        /** The records have reached a size limit. The message may be shown to clients. */
+        /**
+         * The records of a realm have reached their quota; nothing was changed. The message may be
+         * shown to clients.
+         */
         QUOTA_EXCEEDED,
         /** A backup could not be written or read; nothing was changed. */
         BACKUP,

@@ -21,7 +21,8 @@ public enum WriteOrigin {
     /**
      * Requested by an operator or a client. A node that has accepted such a change to a shared map
      * never discards its records to join another cluster. The removal of an absent record is
-     * replicated too, so that it competes with a creation that this node has not received.
+     * replicated too, so that it competes with a creation that this node has not received. Only
+     * commits with this origin are refused at a quota; all are counted.
      */
     USER
 }

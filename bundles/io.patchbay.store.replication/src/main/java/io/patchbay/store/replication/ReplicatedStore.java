@@ -9,6 +9,7 @@ import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.spi.store.StoreException.Reason;
+import io.patchbay.spi.store.StoredMap;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.store.replication.replica.RecordReceipts;
 import io.patchbay.store.replication.replica.Replica;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
@@ -33,6 +35,8 @@ import java.util.function.Supplier;
  */
 final class ReplicatedStore implements Store {
     private final LocalStore local;
+    private final StoreQuota quota;
+    private final AtomicBoolean isPublishingCapacity = new AtomicBoolean();
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final StoredClusterIdentity identity;
     private final Supplier<String> nodeName;
@@ -42,12 +46,14 @@ final class ReplicatedStore implements Store {
 
     ReplicatedStore(
             LocalStore local,
+            StoreQuota quota,
             StoredClusterIdentity identity,
             Supplier<String> nodeName,
             Predicate<String> isSynced) {
         this.isSynced = isSynced;
         this.nodeName = nodeName;
         this.local = local;
+        this.quota = quota;
         this.identity = identity;
     }
 
@@ -81,6 +87,23 @@ final class ReplicatedStore implements Store {
     /** Routes subsequent writes through the replicator, ordered after those already submitted. */
     void enableReplication(Replicator newReplicator) {
         excludingWrites(() -> replicator = newReplicator);
+    }
+
+    /** Tells the other nodes this node's capacity, unless they know it. The next call retries. */
+    void publishCapacity() {
+        Optional<Change> update = quota.capacityUpdate(nodeName());
+        if (update.isPresent()
+                && local.failure().isEmpty()
+                && !peerNames().isEmpty()
+                && isPublishingCapacity.compareAndSet(false, true)) {
+            write(List.of(), List.of(update.get()), WriteOrigin.GENERATED)
+                    .whenComplete((isWritten, failure) -> isPublishingCapacity.set(false));
+        }
+    }
+
+    @Override
+    public void declare(StoredMap map) {
+        quota.usage().declare(map);
     }
 
     @Override
@@ -121,11 +144,17 @@ final class ReplicatedStore implements Store {
 
     private CompletionStage<Boolean> submit(
             List<Change> expected, List<Change> changes, WriteOrigin origin) {
-        if (replicator == null) {
-            return local.compareAndCommit(expected, changes, origin);
-        }
         local.validate(changes);
-        return replicator.commit(List.copyOf(expected), List.copyOf(changes), origin);
+        Replicator running = replicator;
+        Supplier<CompletionStage<Boolean>> commit =
+                () ->
+                        running == null
+                                ? local.compareAndCommit(expected, changes, origin)
+                                : running.commit(
+                                        List.copyOf(expected), List.copyOf(changes), origin);
+        return origin == WriteOrigin.USER
+                ? quota.admit(changes, running != null, commit)
+                : commit.get();
     }
 
     /** User data makes the identity permanent first, so that it can never be discarded. */

@@ -11,6 +11,7 @@ import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaState;
 import io.patchbay.support.health.CatchUpGate;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +56,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             "this node was expelled from the cluster; see docs/concepts/replication.md for how to rejoin";
 
     private final LocalStore local;
+    private final StoreQuota quota;
     private final MergeRuleRegistry rules;
     private volatile String node;
     private final BootstrapContext context;
@@ -99,10 +101,12 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             BootstrapContext context) {
         this.dissemination = dissemination;
         this.local = local;
+        this.quota = new StoreQuota(local, MemoryPolicy.STORED_RECORDS.bytes());
         this.rules = rules;
         this.context = context;
         this.identity = new StoredClusterIdentity(local);
-        this.store = new ReplicatedStore(local, identity, () -> this.node, channels::isSynced);
+        this.store =
+                new ReplicatedStore(local, quota, identity, () -> this.node, channels::isSynced);
         var storage = new LocalReplicaStorage(local);
         this.node = node.isEmpty() ? Replica.storedNodeName(storage) : node;
         boolean wasReplicated = Replica.wasReplicated(storage);
@@ -215,7 +219,9 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             local.commit(List.of()).toCompletableFuture().join(); // flush earlier writes
             identity.discardRecords().toCompletableFuture().join();
             synchronized (this) {
-                store = new ReplicatedStore(local, identity, () -> this.node, channels::isSynced);
+                store =
+                        new ReplicatedStore(
+                                local, quota, identity, () -> this.node, channels::isSynced);
                 isOpen = false;
                 isResetting = false;
             }
@@ -303,6 +309,8 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             }
         } else if (!isOpening && !isOpen) {
             openWhenInitialized();
+        } else if (isOpen && !isClosed) {
+            store.publishCapacity();
         }
     }
 
@@ -370,6 +378,10 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         return gossip.bind(clusterGossip, this::replicator);
     }
 
+    StoreUsage usage() {
+        return quota.usage();
+    }
+
     ReplicaState state() {
         return state;
     }
@@ -419,5 +431,6 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             running.close();
         }
         channels.close();
+        quota.usage().close();
     }
 }

@@ -23,6 +23,11 @@ final class ReplicationMetrics {
         var sink = new ScopedSink(target, "patchbay_replication_");
         ReplicaState state = replication.state();
         sink.gauge("records", "Replicated records", state.records());
+        String help = "Heap that records and tombstones count towards the quotas of their realms";
+        replication
+                .usage()
+                .bytesByMap()
+                .forEach((map, bytes) -> sink.gauge("charged_bytes", help, bytes, "map", map));
         sink.gauge(
                 "tombstones",
                 "Tombstones retained until all nodes have seen the deletion",

@@ -107,7 +107,7 @@ class ReplicationLifecycleTest {
             a.put("users", "u" + i, "v" + i);
         }
         assertThat(a.replication().replicator()).isEmpty();
-        assertThat(a.localStore().maps()).doesNotContain("v.users");
+        assertThat(a.localStore().map("v.users").size()).isZero();
 
         b = nodes.start("b");
         nodes.connectAll();

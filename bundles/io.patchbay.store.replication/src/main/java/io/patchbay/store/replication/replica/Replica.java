@@ -103,6 +103,16 @@ public final class Replica {
                 || map.startsWith(VersionedRecordStore.LOCAL_PREFIX + "replication.");
     }
 
+    /** Returns the map that holds the causal metadata and tombstones of a map. */
+    public static String metadataMap(String map) {
+        return WriteBatch.VERSIONS_PREFIX + map;
+    }
+
+    /** Reverses {@link #metadataMap}, and returns any other name unchanged. */
+    public static String dataMap(String map) {
+        return WriteBatch.dataKey(new RecordKey(map, "")).map();
+    }
+
     /** Returns whether the records of a map are replicated. */
     public static boolean isReplicated(String map) {
         return VersionedRecordStore.isReplicated(map);

@@ -1,0 +1,49 @@
+package io.patchbay.spi.store;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Declares a map whose records belong to realms; see {@link Store#declare}. A key is the URI of the
+ * owning realm, optionally followed by NUL and any text.
+ *
+ * <p>The methods must be pure, thread-safe and non-blocking. They must accept malformed values, and
+ * must not modify them.
+ */
+@ConsumerType
+public interface StoredMap {
+    /** Returns the name of the map. */
+    String name();
+
+    /**
+     * Returns the heap bytes that bundles keep for a record, such as its parsed form and index
+     * entries. The store adds what it holds itself.
+     */
+    default long derivedBytes(String key, byte[] value) {
+        return 0;
+    }
+
+    /**
+     * Classifies a write that does not fit into the quota of its realm. By default, only a change
+     * of an existing record may use the reserve.
+     *
+     * @param previous the stored value, or {@code null} if the record is new
+     */
+    default Admission admission(String key, byte @Nullable [] previous, byte[] value) {
+        return previous == null ? Admission.QUOTA : Admission.RESERVE;
+    }
+
+    /** The limit that applies to a write. */
+    enum Admission {
+        /** The quota of the realm. */
+        QUOTA,
+
+        /** The quota and, for a small commit, a reserve beyond it. */
+        RESERVE,
+
+        /**
+         * None. Only for a write that revokes existing access, and therefore cannot be repeated.
+         */
+        ALWAYS
+    }
+}
