@@ -21,6 +21,9 @@ import java.util.SequencedMap;
 final class RouteChangeLog {
     private static final int CHANGE_BYTES = 112;
 
+    /** The size of a deleted realm without its retained events. */
+    private static final int CLOSED_REALM_BYTES = 24 << 10;
+
     /** Memory is charged in these units, so that most changes do not take the budget's lock. */
     private static final int CHARGE_UNIT_BYTES = 16 << 10;
 
@@ -54,10 +57,12 @@ final class RouteChangeLog {
         if (lastDropped == UNSENT) {
             return;
         }
-        // The log alone keeps a withdrawn entry in memory.
+        // The log alone keeps a withdrawn entry or a deleted realm in memory.
         RegistryEntry entry = change.entry();
         long size =
-                CHANGE_BYTES + (entry.hasLocalSessions() ? 0 : RouteRegistry.sizeOf(entry.uri()));
+                CHANGE_BYTES
+                        + (entry.hasLocalSessions() ? 0 : RouteRegistry.sizeOf(entry.uri()))
+                        + (change.realm().isClosed() ? CLOSED_REALM_BYTES : 0);
         Pending previous = changes.putLast(change, new Pending(number, size));
         bytes += size - (previous == null ? 0 : previous.bytes);
         if (!updateCharge()) {

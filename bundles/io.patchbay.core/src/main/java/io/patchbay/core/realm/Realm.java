@@ -365,4 +365,8 @@ public final class Realm implements RealmPeers {
     public int sessionCount() {
         return sessions.size() - trustedSessionCount.get();
     }
+
+    public boolean isClosed() {
+        return closed;
+    }
 }
