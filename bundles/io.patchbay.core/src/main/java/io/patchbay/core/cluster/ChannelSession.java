@@ -34,6 +34,11 @@ abstract class ChannelSession implements SessionOutput {
     }
 
     @Override
+    public boolean lackedMemory() {
+        return channel.writer.lackedMemory();
+    }
+
+    @Override
     public long pendingBytes() {
         return channel.flow.pendingBytes(session);
     }

@@ -38,6 +38,7 @@ final class ChannelWriter {
 
     private final Connection connection;
     private final LoopState loopState;
+    private boolean lackedMemory;
     private final SymbolTable symbols;
     private final ByteSink sink = new ByteSink();
 
@@ -81,6 +82,11 @@ final class ChannelWriter {
         return send(FrameType.MESSAGE, realm, session, message);
     }
 
+    /** Returns whether the last message that was not sent lacked the memory for its encoding. */
+    boolean lackedMemory() {
+        return lackedMemory;
+    }
+
     boolean send(int frameType, Uri realm, long session, Message message) {
         Format format = format(message);
         MessageCodec codec = loopState.codecs().of(format);
@@ -88,6 +94,7 @@ final class ChannelWriter {
         try {
             int maxBytes = connection.maxMessageBytes() - HEADER_BYTES;
             if (!codec.tryEncode(message, maxBytes, NodeMemory.SHARED.internal().encoding())) {
+                lackedMemory = codec.lackedMemory();
                 return false;
             }
             Payload tail = codec.tail();

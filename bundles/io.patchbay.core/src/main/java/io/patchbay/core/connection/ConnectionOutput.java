@@ -66,6 +66,11 @@ final class ConnectionOutput implements SessionOutput {
     }
 
     @Override
+    public boolean lackedMemory() {
+        return codec.lackedMemory();
+    }
+
+    @Override
     public boolean send(EncodedEvent event) {
         try {
             byte[] bytes = event.bytes(codec, encoding);

@@ -6,6 +6,7 @@ import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SendFailure;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Dict;
@@ -25,8 +26,7 @@ import java.util.Map;
 final class CalleeSide {
     private static final Dict PROGRESS = Dict.of("progress", true);
     private static final String OVERLOADED = "the callee is overloaded";
-    private static final String TOO_LARGE =
-            "the call exceeds the callee's maximum message size, or the memory to encode it";
+    private static final String TOO_LARGE = "the call exceeds the callee's maximum message size";
 
     private CalleeSide() {}
 
@@ -46,8 +46,9 @@ final class CalleeSide {
             invocations.add(call);
             call.trace.step(TraceStep.Kind.ROUTED, session, "", payload);
         } else {
+            var failure = SendFailure.of(session, TOO_LARGE);
             callee.onCallEnded();
-            fail(call, callee, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
+            fail(call, callee, failure.error(), failure.text());
         }
     }
 
@@ -84,7 +85,8 @@ final class CalleeSide {
             callee.session().counters().invocationsRejected.increment();
             abort(call, callee, WampError.UNAVAILABLE, OVERLOADED);
         } else if (!send(call, callee, call.invocation, progress, payload)) {
-            abort(call, callee, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
+            var failure = SendFailure.of(callee.session(), TOO_LARGE);
+            abort(call, callee, failure.error(), failure.text());
         }
     }
 

@@ -6,6 +6,7 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Interception;
 import io.patchbay.core.session.OutboundQueue.Kind;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SendFailure;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.TraceStep;
@@ -30,8 +31,7 @@ import java.util.function.Predicate;
 final class CallerSide {
     static final String CALLEE_LEFT = "the callee has left";
 
-    private static final String TOO_LARGE =
-            "the result exceeds the caller's maximum message size, or the memory to encode it";
+    private static final String TOO_LARGE = "the result exceeds the caller's maximum message size";
 
     private static final String SLOW = "the caller is not reading progressive results fast enough";
 
@@ -317,8 +317,9 @@ final class CallerSide {
             traceResponse(call, response, cause);
         }
         if (!caller.send(response)) {
-            call.trace.step(TraceStep.Kind.DROPPED, TOO_LARGE);
-            caller.send(error(call.request, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE));
+            var failure = SendFailure.of(caller, TOO_LARGE);
+            call.trace.step(TraceStep.Kind.DROPPED, failure.text());
+            caller.send(error(call.request, failure.error(), failure.text()));
         }
     }
 
@@ -432,7 +433,8 @@ final class CallerSide {
         if (caller.queue().offer(Kind.PROGRESSIVE_RESULT, result, callee).isRefused()) {
             abort(call, WampError.UNAVAILABLE, SLOW);
         } else if (!caller.send(result)) {
-            abort(call, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
+            var failure = SendFailure.of(caller, TOO_LARGE);
+            abort(call, failure.error(), failure.text());
         } else {
             caller.queue().applyBackPressure(call.request, callee);
             if (call.timeout != null) {

@@ -142,6 +142,8 @@ final class HistoryCall {
         boolean isSent = caller.send(message);
         if (isSent) {
             end();
+        } else if (caller.output().lackedMemory()) {
+            throw new MetaCallException(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
         return isSent;
     }

@@ -6,6 +6,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SendFailure;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.DecodedPayload;
@@ -238,7 +239,8 @@ final class MetaCall {
     void respond(Object... results) {
         end();
         if (!caller.send(new Message.Result(validator.id(), Dict.EMPTY, Payload.of(results)))) {
-            reject(WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
+            var failure = SendFailure.of(caller, TOO_LARGE);
+            reject(failure.error(), failure.text());
         }
     }
 

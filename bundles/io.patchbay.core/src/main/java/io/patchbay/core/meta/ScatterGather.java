@@ -6,6 +6,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SendFailure;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -241,7 +242,14 @@ final class ScatterGather {
                     resume.run();
                     release();
                     if (!caller.send(response)) {
-                        caller.send(tooLarge(request, details, MetaCall.TOO_LARGE));
+                        var failure = SendFailure.of(caller, MetaCall.TOO_LARGE);
+                        caller.send(
+                                new Message.Error(
+                                        Message.CALL,
+                                        request,
+                                        details,
+                                        failure.error(),
+                                        Payload.of(failure.text())));
                     }
                 };
         if (budget.usedBytes() <= MAX_INLINE_MERGE_BYTES) {
@@ -273,11 +281,6 @@ final class ScatterGather {
         } catch (MetaCallException e) {
             return Message.Error.of(Message.CALL, request, e.error, String.valueOf(e.getMessage()));
         }
-    }
-
-    private static Message.Error tooLarge(long request, Dict details, String text) {
-        return new Message.Error(
-                Message.CALL, request, details, WampError.PAYLOAD_SIZE_EXCEEDED, Payload.of(text));
     }
 
     private static List<Long> numbers(List<?> response) {

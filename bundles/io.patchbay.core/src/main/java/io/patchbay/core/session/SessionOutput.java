@@ -23,6 +23,11 @@ public interface SessionOutput {
      */
     boolean send(ToClient message);
 
+    /** Returns whether the send that has just failed lacked memory, so that a retry may succeed. */
+    default boolean lackedMemory() {
+        return false;
+    }
+
     /**
      * Sends an event. Connections override this to use the encoding shared by all its subscribers.
      */

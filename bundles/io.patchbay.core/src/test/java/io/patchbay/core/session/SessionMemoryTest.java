@@ -100,6 +100,19 @@ class SessionMemoryTest {
     }
 
     @Test
+    void reportsALackOfMemoryForTranscodingAsTemporary() {
+        TestClient callee = kit.join(0, RouterKit.JSON);
+        callee.register("escaped");
+        TestClient caller = kit.join();
+
+        caller.call("escaped", "\1".repeat(LIMIT / 5));
+
+        assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        caller.disconnect();
+        callee.disconnect();
+    }
+
+    @Test
     void memoryOfWrittenRepliesDoesNotAdmitState() {
         for (int round = 0; round < 4; round++) {
             reader.connection().stall();

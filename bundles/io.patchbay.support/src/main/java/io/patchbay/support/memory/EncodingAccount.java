@@ -7,7 +7,7 @@ final class EncodingAccount implements Account {
     private final MemoryAccount account;
 
     EncodingAccount(MemoryBudget budget) {
-        account = budget.openUnsheddable("the encoding of a message");
+        account = budget.openUnsheddable("a serializer");
     }
 
     @Override

@@ -64,6 +64,7 @@ public final class MessageCodec {
     private byte[] data = EMPTY;
     private AttributeMode attributeMode = AttributeMode.LIMITED;
     private Payload tail = Payload.EMPTY;
+    private boolean lackedMemory;
 
     /** The options or details of the message being decoded. */
     private Dict attributes = Dict.EMPTY;
@@ -569,12 +570,19 @@ public final class MessageCodec {
      * @param account is charged for large buffers until then
      */
     public boolean tryEncode(Message message, int maxBytes, Account account) {
+        lackedMemory = false;
         try {
             encode(message, account);
         } catch (EncodeLimitException e) {
+            lackedMemory = encodeBudget.isRefused();
             return false;
         }
         return (long) headLength() + tail().length() <= maxBytes;
+    }
+
+    /** Returns whether the last {@link #tryEncode} failed because its account had no room. */
+    public boolean lackedMemory() {
+        return lackedMemory;
     }
 
     /** Discards the most recently encoded message, and frees its buffers if they are large. */

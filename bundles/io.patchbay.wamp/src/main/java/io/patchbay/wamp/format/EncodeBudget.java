@@ -22,6 +22,7 @@ public final class EncodeBudget {
 
     private Account account = UNLIMITED;
     private long reserved;
+    private boolean isRefused;
 
     /** Releases all charges, and sets the account for further ones. */
     public void reset(Account newAccount) {
@@ -30,6 +31,12 @@ public final class EncodeBudget {
             reserved = 0;
         }
         account = newAccount;
+        isRefused = false;
+    }
+
+    /** Returns whether the account has refused a charge since the last {@link #reset}. */
+    public boolean isRefused() {
+        return isRefused;
     }
 
     /** Makes this the budget of the calling thread until {@link #unbind}. */
@@ -50,6 +57,7 @@ public final class EncodeBudget {
     public void charge(long bytes) {
         if (bytes > ALLOWANCE_BYTES) {
             if (!account.tryReserve(bytes)) {
+                isRefused = true;
                 throw new EncodeLimitException("no memory is left to encode " + bytes + " bytes");
             }
             reserved += bytes;
