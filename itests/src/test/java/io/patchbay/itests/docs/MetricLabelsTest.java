@@ -23,7 +23,7 @@ class MetricLabelsTest {
 
     /** The values are constants in the code or in a protocol. */
     private static final String CONSTANT =
-            "action area code direction gc kind match method operation outcome pool protocol quota reason result scope"
+            "action area code direction gc kind map match method operation outcome pool protocol quota reason result scope"
                     + " severity state status transport type";
 
     /** The values name what an operator has configured or installed. */

@@ -103,7 +103,7 @@ final class ReplicatedStore implements Store {
 
     @Override
     public void declare(StoredMap map) {
-        quota.usage().declare(map);
+        quota.declare(map);
     }
 
     @Override

@@ -431,6 +431,6 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             running.close();
         }
         channels.close();
-        quota.usage().close();
+        quota.close();
     }
 }

@@ -3,8 +3,11 @@ package io.patchbay.store.replication;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.StoredMap;
 import io.patchbay.spi.store.StoredMap.Admission;
 import io.patchbay.store.replication.replica.Replica;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.PressureAction;
 import io.patchbay.wamp.Uri;
@@ -25,16 +28,21 @@ import java.util.function.Supplier;
  * leave of the capacity. In a cluster, the capacity is that of the node with the smallest heap,
  * because every node holds all records. Thread-safe.
  */
-final class StoreQuota {
+final class StoreQuota implements AutoCloseable {
     /** The capacity of each node in bytes, by node name. */
     private static final String CAPACITY_MAP = "replication.capacity";
 
     /** The most that one commit may take from the reserve. */
     private static final int SMALL_COMMIT_BYTES = 16 * 1024;
 
+    /** The problems are updated when the usage has changed by this fraction of the capacity. */
+    private static final int REPORT_STEP_DIVISOR = 256;
+
+    private final ProblemReporter problems = new ProblemReporter();
     private final LocalReplicaStorage storage;
     private final StoreUsage usage;
     private final long ownCapacity;
+    private volatile long reportedTotal;
 
     /** A change with the bytes that it adds. */
     private record Growth(Change change, long bytes) {}
@@ -46,6 +54,43 @@ final class StoreQuota {
         this.storage = new LocalReplicaStorage(local);
         this.usage = new StoreUsage(local, withReserve(ownCapacity / 2));
         this.ownCapacity = ownCapacity;
+        usage.setListener(this::onUsageChanged);
+    }
+
+    private void onUsageChanged() {
+        if (Math.abs(usage.total() - reportedTotal) >= ownCapacity / REPORT_STEP_DIVISOR) {
+            updateProblems();
+        }
+    }
+
+    void declare(StoredMap map) {
+        usage.declare(map);
+        updateProblems();
+    }
+
+    /** Reports the realms that have used more than 80% of their limit. */
+    private void updateProblems() {
+        reportedTotal = usage.total();
+        long capacity = capacity();
+        var messages = new HashMap<String, String>();
+        for (String realm : usage.realms()) {
+            long limit = limitOf(realm, capacity);
+            if (usage.bytesOf(realm) > limit / 5 * 4) {
+                messages.put(realm, describe(realm, limit));
+            }
+        }
+        problems.replaceAll(ProblemKind.RECORD_QUOTA_LOW, messages);
+    }
+
+    private String describe(String realm, long limit) {
+        return "the stored records of realm %s take %d bytes, and their limit is %d"
+                .formatted(realm, usage.bytesOf(realm), limit);
+    }
+
+    @Override
+    public void close() {
+        usage.close();
+        problems.close();
     }
 
     StoreUsage usage() {
@@ -117,25 +162,22 @@ final class StoreQuota {
         if (bytes <= 0) {
             return 0;
         }
-        long limit = limitOf(realm);
+        long limit = limitOf(realm, capacity());
         if (usage.bytesOf(realm) + bytes > limit && !mayExceedLimit(realm, growths)) {
-            NodeMemory.SHARED
-                    .realm(Uri.of(realm))
-                    .report(PressureAction.REFUSE, "a writer of stored records");
+            NodeMemory.SHARED.realm(Uri.of(realm)).increment(PressureAction.REFUSE);
             throw new StoreException(
                     StoreException.Reason.QUOTA_EXCEEDED,
-                    "memory limit reached: the stored records of realm %s have exhausted their share of the heap (%d bytes)"
-                            .formatted(realm, limit),
+                    "memory limit reached: " + describe(realm, limit),
                     null);
         }
         usage.addPending(realm, bytes);
         return bytes;
     }
 
-    private long limitOf(String realm) {
+    private long limitOf(String realm, long capacity) {
         // Tenants must not be able to lock out the operators.
         long others = usage.total() - usage.bytesOf(realm);
-        return realm.equals(StoreUsage.MASTER) ? capacity() : Math.max(0, capacity() - others) / 2;
+        return realm.equals(StoreUsage.MASTER) ? capacity : Math.max(0, capacity - others) / 2;
     }
 
     private boolean mayExceedLimit(String realm, List<Growth> growths) {

@@ -33,6 +33,7 @@ final class StoreUsage implements AutoCloseable {
     private final LocalStore local;
     private final LocalReplicaStorage storage;
     private final long maxDerivedBytes;
+    private volatile Runnable listener = () -> {};
     private final Map<String, StoredMap> declarations = new ConcurrentHashMap<>();
     private final Map<String, Bytes> byRealm = new HashMap<>();
     private final Map<String, Long> byMap = new HashMap<>();
@@ -58,6 +59,11 @@ final class StoreUsage implements AutoCloseable {
         List<String> maps = local.maps().stream().map(Replica::dataMap).distinct().toList();
         maps.forEach(map -> count(map, 1));
         registration = local.observe(this::onChanged);
+    }
+
+    /** Sets the task that runs after each change, while the store is locked. */
+    void setListener(Runnable task) {
+        listener = task;
     }
 
     /** Moves the records of a map to the owners and sizes that a declaration gives them. */
@@ -111,6 +117,7 @@ final class StoreUsage implements AutoCloseable {
                 charge(map, key, (value == null ? -1 : 1) * RecordCharge.ofKey(key), 0);
             }
         }
+        listener.run();
     }
 
     /** Returns the bytes that a local change would add, which are negative if it frees some. */
@@ -196,6 +203,10 @@ final class StoreUsage implements AutoCloseable {
         var bytes = new TreeMap<>(byMap);
         declarations.keySet().forEach(map -> bytes.putIfAbsent(map, 0L));
         return bytes;
+    }
+
+    synchronized List<String> realms() {
+        return List.copyOf(byRealm.keySet());
     }
 
     synchronized long total() {

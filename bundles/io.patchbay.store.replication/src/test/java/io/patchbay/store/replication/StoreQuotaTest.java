@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.store.replication.replica.Replica;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.testsupport.MemoryStore;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -67,6 +70,20 @@ class StoreQuotaTest {
         assertThat(fill(FULL)).isEqualTo(50);
         assertThat(fill("second")).isEqualTo(25);
         assertThat(fill(StoreUsage.MASTER)).isEqualTo(100);
+    }
+
+    @AfterEach
+    void close() {
+        quota.close();
+    }
+
+    @Test
+    void reportsProblemFromBeforeTheLimitUntilRecordsAreDeleted() {
+        IntStream.range(0, 45).forEach(i -> write(put("growing", i, 9_600)));
+        assertThat(NodeHealth.problems()).extracting(Problem::subject).contains("growing");
+
+        IntStream.range(0, 10).forEach(i -> write(remove("growing", i)));
+        assertThat(NodeHealth.problems()).extracting(Problem::subject).doesNotContain("growing");
     }
 
     @Test

@@ -30,6 +30,11 @@ public enum ProblemKind {
 
     /** The files of an event log have failed. Subject: the realm and the history rule. */
     HISTORY_UNWRITABLE(Severity.ERROR, "free disk space or repair the disk"),
+    /** The stored records of a realm have used most of their quota. Subject: the realm. */
+    RECORD_QUOTA_LOW(
+            Severity.WARNING,
+            "delete records of the realm, start or forget stopped nodes, or increase the heap"),
+
     /** Stored records cannot be loaded. Subject: their kind, such as {@code relay}. */
     RECORD_QUARANTINED(Severity.WARNING, "delete or replace the records; the log has the reasons"),
 

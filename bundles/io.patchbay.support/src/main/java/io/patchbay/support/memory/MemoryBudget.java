@@ -162,11 +162,16 @@ public sealed class MemoryBudget permits RealmMemory {
         return threshold - used();
     }
 
-    /** Counts an action and logs it, at most three times a minute per budget and action. */
-    public void report(PressureAction action, Object owner) {
+    /** Counts an action without logging it. */
+    public void increment(PressureAction action) {
         for (MemoryBudget budget = this; budget != null; budget = budget.parent) {
             budget.actions.incrementAndGet(indexOf(action));
         }
+    }
+
+    /** Counts an action and logs it, at most three times a minute per budget and action. */
+    public void report(PressureAction action, Object owner) {
+        increment(action);
         if (LOG_THROTTLE.tryAcquire(List.of(name, action), System.nanoTime())) {
             LOG.warn(
                     "Memory budget of {} is under pressure with {} bytes in use; {} {} ({} times so far)",
