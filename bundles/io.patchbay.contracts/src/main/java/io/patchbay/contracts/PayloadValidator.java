@@ -70,7 +70,11 @@ record PayloadValidator(JsonSchema args, JsonSchema kwargs) {
             if (e.isTemporary()) {
                 throw e;
             }
-            return Optional.of(Violation.ofPayload("the payload is too large to be validated"));
+            return Optional.of(
+                    Violation.ofPayload(
+                            "the payload is too large to be validated within "
+                                    + MAX_BYTES
+                                    + " bytes of memory"));
         }
     }
 
