@@ -27,6 +27,9 @@ final class CompiledPermissions {
     private static final int MAX_CACHE_SIZE = 4096;
     private static final int MAX_CACHED_URI_LENGTH = 128;
 
+    /** The instance of the role set, which has no user. */
+    private final CompiledPermissions shared;
+
     private final RoleIndexes active;
     private final RoleIndexes inactive;
     private final int globalActions;
@@ -56,6 +59,7 @@ final class CompiledPermissions {
      * @param cacheBudget reserves a number of cache entries, or returns {@code false}
      */
     CompiledPermissions(RoleIndexes active, RoleIndexes inactive, IntPredicate cacheBudget) {
+        this.shared = this;
         this.active = active;
         this.inactive = inactive;
         this.globalActions = GrantIndex.allowedActions(combine(GrantIndex::globalEffects));
@@ -68,6 +72,7 @@ final class CompiledPermissions {
     }
 
     private CompiledPermissions(CompiledPermissions shared, String user) {
+        this.shared = shared.shared;
         this.active = shared.active;
         this.inactive = shared.inactive;
         this.globalActions = shared.globalActions;
@@ -79,6 +84,15 @@ final class CompiledPermissions {
     /** Returns the permissions of one user, which share the indexes and the cache with these. */
     CompiledPermissions forUser(String authid) {
         return hasPerUserGrants ? new CompiledPermissions(this, Uri.toComponent(authid)) : this;
+    }
+
+    CompiledPermissions shared() {
+        return shared;
+    }
+
+    /** Like {@link #forUser}, for a name that is the result of {@link #user}. */
+    CompiledPermissions withUser(String component) {
+        return hasPerUserGrants ? new CompiledPermissions(this, component) : this;
     }
 
     /**

@@ -19,6 +19,7 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,6 +63,11 @@ public final class EffectiveRealmPolicy {
     private final Map<RoleSet, CompiledPermissions> permissionsCache = new ConcurrentHashMap<>();
     private final AtomicInteger cachedWeight = new AtomicInteger();
     private final AtomicLong cachedUris = new AtomicLong();
+
+    /** Includes role sets that were evicted while in use. Guarded by this. */
+    private final Map<CompiledPermissions, WeakReference<PolicyReference>> references =
+            new WeakHashMap<>(2);
+
     private volatile @Nullable KeyRing keys;
     private volatile boolean current = true;
 
@@ -365,12 +372,30 @@ public final class EffectiveRealmPolicy {
         return new GrantEvaluation(evaluation.outcome(), List.of(), nearest, granted.user());
     }
 
+    /** Returns the reference that all sessions with the same role set share. */
+    synchronized PolicyReference reference(CompiledPermissions permissions) {
+        WeakReference<PolicyReference> known = references.get(permissions);
+        PolicyReference reference = known == null ? null : known.get();
+        if (reference == null) {
+            reference = new PolicyReference(new PolicyReference.Target(this, permissions));
+            references.put(permissions, new WeakReference<>(reference));
+        }
+        if (!current) {
+            reference.clear();
+        }
+        return reference;
+    }
+
     boolean isCurrent() {
         return current;
     }
 
     /** Marks this policy as superseded. */
-    void invalidate() {
+    synchronized void invalidate() {
         current = false;
+        references.values().stream()
+                .map(WeakReference::get)
+                .filter(Objects::nonNull)
+                .forEach(PolicyReference::clear);
     }
 }

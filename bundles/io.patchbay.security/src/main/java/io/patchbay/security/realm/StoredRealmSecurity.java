@@ -339,7 +339,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
     public SessionPermissions permissions(Identity identity) {
         EffectiveRealmPolicy policy = currentPolicy;
         if (identity.authrole().equals(Identity.TRUSTED) || !policy.isSecured()) {
-            return new UnrestrictedPermissions(policy);
+            return new UnrestrictedPermissions(this, policy.reference(CompiledPermissions.NONE));
         }
         SessionPermissions granted =
                 identity.authprovider().equals(Identity.REALM_USER)
@@ -371,9 +371,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
         Authentication verified = identity.authentication();
         boolean isRevocable = verified != null && verified.token() != null;
         int stripe = UserChangeCounters.stripe(identity.authid());
+        CompiledPermissions granted = externalPermissions(policy, identity);
         return new GrantedPermissions(
-                policy,
-                externalPermissions(policy, identity),
+                this,
+                identity,
+                policy.reference(granted.shared()),
+                granted.user(),
                 isRevocable ? epochs : null,
                 stripe,
                 epochs.get(stripe),
@@ -398,11 +401,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
             Identity identity, String permission, Uri uri, MatchPolicy match) {
         EffectiveRealmPolicy policy = currentPolicy;
 
-        CompiledPermissions granted =
-                identity.authprovider().equals(Identity.REALM_USER)
-                        ? userPermissions(policy, identity)
-                        : externalPermissions(policy, identity);
-        return policy.evaluate(granted, permission, uri, match);
+        return policy.evaluate(grantsOf(policy, identity), permission, uri, match);
+    }
+
+    private CompiledPermissions grantsOf(EffectiveRealmPolicy policy, Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER)
+                ? userPermissions(policy, identity)
+                : externalPermissions(policy, identity);
     }
 
     /** Returns the active groups of an identity, including their ancestors. */
@@ -422,9 +427,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
         int stripe = UserChangeCounters.stripe(identity.authid());
         int epoch = epochs.get(stripe);
         Optional<Account> account = account(identity.authid());
+        CompiledPermissions granted = userPermissions(policy, identity);
         return new GrantedPermissions(
-                policy,
-                userPermissions(policy, identity),
+                this,
+                identity,
+                policy.reference(granted.shared()),
+                granted.user(),
                 epochs,
                 stripe,
                 epoch,
@@ -444,11 +452,11 @@ public final class StoredRealmSecurity implements RealmSecurity {
     }
 
     /** The permissions of internal sessions, and of all sessions if security is disabled. */
-    private record UnrestrictedPermissions(EffectiveRealmPolicy policy)
+    private record UnrestrictedPermissions(StoredRealmSecurity realm, PolicyReference policy)
             implements SessionPermissions {
         @Override
         public Set<String> groupsOf(List<String> roles) {
-            return policy.expandGroups(PrincipalNames.normalize(roles));
+            return realm.currentPolicy.expandGroups(PrincipalNames.normalize(roles));
         }
 
         @Override
@@ -458,56 +466,74 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
         @Override
         public String explain(Action action, Uri uri, MatchPolicy match) {
-            return policy.isSecured()
+            return realm.currentPolicy.isSecured()
                     ? "internal sessions need no grant"
                     : "security is disabled in this realm";
         }
 
         @Override
         public boolean isCurrent() {
-            return policy.isCurrent();
+            return policy.get() != null;
         }
     }
 
     /**
-     * The permissions that follow from the realm's grants.
+     * The permissions that follow from the realm's grants. Once their policy is replaced, they
+     * consult the current one.
      *
      * @param epochs detects changes to the user and revoked tokens; {@code null} if the client has
      *     neither
      */
     private record GrantedPermissions(
-            EffectiveRealmPolicy policy,
-            CompiledPermissions permissions,
+            StoredRealmSecurity realm,
+            Identity identity,
+            PolicyReference policy,
+            String user,
             @Nullable UserChangeCounters epochs,
             int stripe,
             int epoch,
             boolean isAccountReplaced,
             long nameOwnedSince)
             implements SessionPermissions {
+        private CompiledPermissions permissions() {
+            PolicyReference.Target target = policy.get();
+            return target == null
+                    ? realm.grantsOf(realm.currentPolicy, identity)
+                    : target.permissions().withUser(user);
+        }
+
         @Override
         public Set<String> groupsOf(List<String> roles) {
-            return policy.expandGroups(PrincipalNames.normalize(roles));
+            return realm.currentPolicy.expandGroups(PrincipalNames.normalize(roles));
         }
 
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
-            return permissions.isAllowed(action, uri, match);
+            return permissions().isAllowed(action, uri, match);
         }
 
         @Override
         public boolean requiresPerUserGrant(Action action, Uri uri) {
-            return !permissions.isAllowedForAnyName(action, uri);
+            return !permissions().isAllowedForAnyName(action, uri);
         }
 
         @Override
         public String explain(Action action, Uri uri, MatchPolicy match) {
-            return policy.evaluate(permissions, action.permission(), uri, match)
-                    .describe(action.permission(), uri);
+            PolicyReference.Target target = policy.get();
+            return target == null
+                    ? "the grants of the realm have changed since"
+                    : target.policy()
+                            .evaluate(
+                                    target.permissions().withUser(user),
+                                    action.permission(),
+                                    uri,
+                                    match)
+                            .describe(action.permission(), uri);
         }
 
         @Override
         public boolean isCurrent() {
-            return policy.isCurrent() && (epochs == null || epochs.get(stripe) == epoch);
+            return policy.get() != null && (epochs == null || epochs.get(stripe) == epoch);
         }
     }
 }
