@@ -2,11 +2,16 @@ package io.patchbay.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.AuthorizationRequest;
+import io.patchbay.api.permission.AuthorizerDecision;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -19,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +76,26 @@ class DynamicAuthorizationTest {
 
     private Uri nextError() {
         return client.next(Message.Error.class).error();
+    }
+
+    @Test
+    void cachedDecisionDoesNotRetainTheIdentity() {
+        var roles = new WeakReference<>(cacheDecisionForRoles("staff", "other"));
+        System.gc();
+
+        assertThat(roles.get()).isNull();
+    }
+
+    private List<String> cacheDecisionForRoles(String... roles) {
+        Identity identity = Identity.ofExternal("ann", List.of(roles), "ticket", "test");
+        var request =
+                new AuthorizationRequest(
+                        Action.CALL, Uri.of("com.a"), MatchPolicy.EXACT, Dict.EMPTY, 0, null);
+        var decision = kit.realm().policy().security().permissions(identity).askAuthorizer(request);
+        backend.yield(nextInvocation().request(), CACHED_ALLOW);
+        kit.settle();
+        assertThat(decision).isCompletedWithValue(AuthorizerDecision.ALLOW);
+        return identity.roles();
     }
 
     @Test

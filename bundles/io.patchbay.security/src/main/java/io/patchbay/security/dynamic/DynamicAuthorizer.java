@@ -9,8 +9,10 @@ import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.json.Json;
 import io.patchbay.security.cache.LruMap;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -20,6 +22,8 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -72,30 +76,13 @@ public final class DynamicAuthorizer {
                 new CacheSettings(100_000, Duration.ofMinutes(1));
     }
 
-    /** An authorization request, shared by all sessions with the same identity. */
+    /**
+     * An authorization request, shared by all sessions with the same identity.
+     *
+     * @param identity a digest, because an identity can have hundreds of roles
+     */
     private record CacheKey(
-            Uri realm,
-            Uri procedure,
-            Identity identity,
-            Action action,
-            Uri uri,
-            MatchPolicy match) {
-        CacheKey {
-            // The extra details and the presented token are not part of the key.
-            Authentication verified = identity.authentication();
-            identity =
-                    identity.withExtra(Dict.EMPTY)
-                            .withAuthentication(
-                                    verified == null
-                                            ? null
-                                            : new Authentication(
-                                                    verified.realm(),
-                                                    verified.account(),
-                                                    verified.credentials(),
-                                                    verified.roleLimit(),
-                                                    Authentication.NO_EXPIRY));
-        }
-    }
+            Uri realm, Uri procedure, String identity, Action action, Uri uri, MatchPolicy match) {}
 
     private record CacheEntry(AuthorizerDecision decision, long expiresAtNanos) {}
 
@@ -135,7 +122,7 @@ public final class DynamicAuthorizer {
                 new CacheKey(
                         realm.uri(),
                         procedure,
-                        identity,
+                        digestOf(identity),
                         request.action(),
                         request.uri(),
                         request.match());
@@ -151,6 +138,24 @@ public final class DynamicAuthorizer {
                                         realm.uri(), result, args -> parseAndCache(key, args)))
                 .exceptionally(failure -> handleFailure(key, failure))
                 .toCompletableFuture();
+    }
+
+    /** Omits the extra details and the presented token. */
+    private static String digestOf(Identity identity) {
+        var fields =
+                new ArrayList<@Nullable Object>(
+                        List.of(
+                                identity.authid(),
+                                identity.authrole(),
+                                identity.authmethod(),
+                                identity.authprovider(),
+                                identity.roles()));
+        Authentication verified = identity.authentication();
+        if (verified != null) {
+            fields.addAll(List.of(verified.realm(), verified.account(), verified.credentials()));
+            fields.add(verified.roleLimit());
+        }
+        return Base64.getEncoder().encodeToString(Hashes.sha256(Json.write(fields)));
     }
 
     private static Payload payload(Uri realm, Identity identity, AuthorizationRequest request) {
