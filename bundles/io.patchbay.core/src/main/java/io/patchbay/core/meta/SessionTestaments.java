@@ -23,6 +23,7 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** All testaments of one session. Confined to the session's event loop. */
@@ -120,7 +121,8 @@ final class SessionTestaments {
     }
 
     private void publish(Iterator<Publish> messages) {
-        if (messages.hasNext()) {
+        while (messages.hasNext()) {
+            var published = new CompletableFuture<Boolean>();
             Publish message = messages.next();
             session.authorization()
                     .whenReady(
@@ -130,8 +132,12 @@ final class SessionTestaments {
                             message.options(),
                             () -> {
                                 broker.publish(session, message);
-                                publish(messages);
+                                published.complete(true);
                             });
+            if (!published.isDone()) {
+                published.thenRun(() -> publish(messages));
+                return;
+            }
         }
     }
 

@@ -48,11 +48,14 @@ public final class SessionAuthorization {
         Runnable release = session.memory().account().retain();
         Consumer<AuthorizerDecision> proceed =
                 decision -> {
-                    release.run();
-                    if (decision == AuthorizerDecision.RETRY) {
-                        whenReady(action, uri, match, options, task);
-                    } else {
-                        runAuthorized(request, decision, task);
+                    try {
+                        if (decision == AuthorizerDecision.RETRY) {
+                            whenReady(action, uri, match, options, task);
+                        } else {
+                            runAuthorized(request, decision, task);
+                        }
+                    } finally {
+                        release.run();
                     }
                 };
         pending.thenAccept(decision -> session.loop().execute(() -> proceed.accept(decision)));

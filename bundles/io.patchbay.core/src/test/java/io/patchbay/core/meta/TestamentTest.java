@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 class TestamentTest {
     private static final String ADD = "wamp.session.add_testament";
@@ -211,5 +213,22 @@ class TestamentTest {
         other.disconnect();
 
         assertThat(receivedEvents()).isEmpty();
+    }
+
+    @Test
+    void publishesTheLargestNumberOfTestaments() {
+        TestClient leaving = kit.join();
+        TestClient receiver = kit.join();
+        receiver.subscribe("t");
+        for (int i = 0; i < 1900; i++) {
+            leaving.call("wamp.session.add_testament", "t");
+        }
+        assertThat(leaving.received(Message.Result.class)).hasSize(1900);
+
+        // A small stack shows recursion in any JVM.
+        Executor smallStack = task -> new Thread(null, task, "small-stack", 256 << 10).start();
+        CompletableFuture.runAsync(leaving::disconnect, smallStack).join();
+
+        assertThat(receiver.received(Message.Event.class)).hasSize(1900);
     }
 }
