@@ -71,6 +71,17 @@ final class ConnectionOutput implements SessionOutput {
     }
 
     @Override
+    public int encodedLength(EncodedEvent event) {
+        try {
+            byte[] bytes = event.bytes(codec, encoding);
+            return bytes == null ? 0 : bytes.length;
+        } catch (RuntimeException | Error e) {
+            closeAfterFailure(e);
+            return 0;
+        }
+    }
+
+    @Override
     public boolean send(EncodedEvent event) {
         try {
             byte[] bytes = event.bytes(codec, encoding);

@@ -1,6 +1,7 @@
 package io.patchbay.core.session;
 
 import io.patchbay.wamp.Message.Event;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.format.DecodeBudget.Account;
 import io.patchbay.wamp.format.EncodeLimitException;
@@ -24,7 +25,11 @@ public final class EncodedEvent {
     /** A connection copies this much of a shared event at once, so sharing less saves nothing. */
     private static final int MIN_REPLAY_SHARED_BYTES = 16 * 1024;
 
+    /** Escaping makes text up to six times as large in another format. */
+    private static final int MAX_SMALL_BYTES = SessionMemory.ALLOWANCE_BYTES / 6;
+
     private final Event event;
+    private final boolean mayBeLarge;
     private final @Nullable String shardKey;
     private @Nullable SharedEncodings replays;
     private @Nullable Encoded lastUsed;
@@ -57,6 +62,11 @@ public final class EncodedEvent {
      */
     public EncodedEvent(Event event, @Nullable String shardKey) {
         this.event = event;
+        Payload payload = event.payload();
+        this.mayBeLarge =
+                payload.length() > MAX_SMALL_BYTES
+                        || payload.format() == null
+                        || !event.details().isEmpty();
         this.shardKey = shardKey;
     }
 
@@ -70,6 +80,11 @@ public final class EncodedEvent {
     /** Returns whether a subscriber with the given shard key receives the event. */
     public boolean matchesShard(@Nullable String key) {
         return shardKey == null || key == null || shardKey.equals(key);
+    }
+
+    /** Returns whether only the encoding tells if the event fits into a session's allowance. */
+    boolean mayBeLarge() {
+        return mayBeLarge;
     }
 
     public Event event() {

@@ -239,12 +239,13 @@ public final class OutboundQueue {
         }
         Payload payload = event.event().payload();
         int bytes = payload.length();
-        // A decoded payload has no length until it is encoded.
-        boolean mayBeLarge = bytes > SessionMemory.ALLOWANCE_BYTES || payload.format() == null;
+        boolean mayBeLarge = event.mayBeLarge();
         SharedEncoding shared = mayBeLarge ? output.share(event) : null;
+        int copiedBytes =
+                mayBeLarge && shared == null ? Math.max(bytes, output.encodedLength(event)) : bytes;
         Admission admission =
                 shared == null
-                        ? offer(Kind.EVENT, bytes, publisher)
+                        ? offer(Kind.EVENT, copiedBytes, publisher)
                         : sendShared(shared, publisher);
         if (admission.isRefused() || (shared == null && !output.send(event))) {
             onEventsDropped(1);

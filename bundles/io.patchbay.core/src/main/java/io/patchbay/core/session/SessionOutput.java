@@ -35,6 +35,11 @@ public interface SessionOutput {
         return send(event.event());
     }
 
+    /** Returns the size of a copy of the event in this output, or 0 if it is unknown. */
+    default int encodedLength(EncodedEvent event) {
+        return 0;
+    }
+
     /** Returns the encoding to send by reference, or null if this output copies the event. */
     default @Nullable SharedEncoding share(EncodedEvent event) {
         return null;

@@ -34,7 +34,7 @@ import java.util.function.BooleanSupplier;
  */
 class SlowSubscriberTest {
     private static final String TOPIC = "com.example.topic";
-    private static final String KILOBYTE = "x".repeat(1000);
+    private static final String KILOBYTE = "x".repeat(990);
     private static final Duration PAST_THROTTLE_TIME = Duration.ofMillis(251);
 
     private final RouterKit kit = new RouterKit(2);

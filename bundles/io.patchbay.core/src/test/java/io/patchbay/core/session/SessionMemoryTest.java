@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The escalation under memory pressure, on a node whose budget is below the session limits. */
 class SessionMemoryTest {
@@ -110,6 +111,23 @@ class SessionMemoryTest {
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
         caller.disconnect();
         callee.disconnect();
+    }
+
+    @Test
+    void admitsEventsByTheirEncodedSizeIncludingDetails() {
+        List<TestClient> subscribers =
+                Stream.generate(() -> kit.join(0, RouterKit.JSON)).limit(40).toList();
+        for (TestClient subscriber : subscribers) {
+            subscriber.subscribe("details");
+            subscriber.connection().stall();
+        }
+
+        reader.publish("details", Dict.of("_x", "\1".repeat(10_000)), Payload.of(1L));
+        kit.settle();
+
+        assertThat(kit.counters().eventsDropped.sum()).isPositive();
+        assertThat(subscribers).noneMatch(subscriber -> subscriber.connection().isClosed());
+        subscribers.forEach(TestClient::disconnect);
     }
 
     @Test
