@@ -2,6 +2,9 @@ package io.patchbay.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.EventLogFixture;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.session.SessionMemory;
@@ -10,6 +13,7 @@ import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.ExpensiveValue;
 import io.patchbay.testsupport.LiveHeap;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -24,6 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -306,6 +311,64 @@ class HeapAccountingIT {
                                 "wamp.session.modify_details", caller.session(), Map.of("a", 0L));
                     };
                 });
+    }
+
+    @Test
+    void chargesReplaysThatOutliveTheirSubscriptions() {
+        near.limits(near.limits().withOutboundBytes(100_000));
+        track(near.join())
+                .publish("app.t", Dict.of("retain", true), Payload.of("x".repeat(26_000)));
+        Dict options = Dict.of(Map.of("match", "prefix", "get_retained", true));
+        measure(
+                "paused replays",
+                () -> {
+                    TestClient client = track(near.join());
+                    client.connection().stall();
+                    client.subscribe("app.t", Dict.of("get_retained", true));
+                    return () -> {
+                        for (int i = 0; i < 100; i++) {
+                            client.received();
+                            long id = client.subscribe("x".repeat(1000) + i, options);
+                            client.send(new Message.Unsubscribe(client.nextRequest(), id));
+                        }
+                    };
+                });
+    }
+
+    @Test
+    void chargesQueriesThatOutliveTheirCalls() {
+        near.link(far);
+        stall(near, 0);
+        measure(
+                "answered calls",
+                () -> {
+                    TestClient caller = track(near.join(RECEIVER_LOOP));
+                    var arguments = Payload.of(caller.session(), "x".repeat(60_000));
+                    return sending(
+                            caller,
+                            new Message.Call(1, Dict.EMPTY, Uri.of("wamp.session.get"), arguments));
+                });
+    }
+
+    @Test
+    void permissionsThatWaitingWorkHoldsDoNotRetainAReplacedPolicy() {
+        var realm = near.directory().find(Uri.of(RouterKit.REALM)).orElseThrow();
+        List<SessionPermissions> held =
+                List.of(
+                        near.local("joe").permissions(),
+                        near.local(Identity.TRUSTED).permissions());
+        var policy = new WeakReference<>(realm.policy());
+
+        near.realms(RouterKit.OPEN_REALM.replace("\"wamp.register\",", ""));
+        System.gc();
+
+        assertThat(policy.get()).isNull();
+        assertThat(held)
+                .allMatch(
+                        it ->
+                                !it.isCurrent()
+                                        && it.isAllowed(
+                                                Action.CALL, Uri.of("a"), MatchPolicy.EXACT));
     }
 
     /** Encodes the message in advance, so that the client's memory is not measured. */

@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
@@ -37,8 +38,14 @@ final class RetainedEventReplay {
     void start() {
         if (!subscriber.isReplaying) {
             subscriber.isReplaying = true;
+            session.memory().charge(sizeBytes());
             session.loopState().incrementalTasks().add(this::step);
         }
+    }
+
+    /** A waiting replay keeps its subscription reachable after an UNSUBSCRIBE. */
+    private long sizeBytes() {
+        return RouteRegistry.sizeOf(subscriber.subscription.uri());
     }
 
     /** Processes one batch and returns whether to reschedule the task. */
@@ -47,6 +54,7 @@ final class RetainedEventReplay {
         for (int i = 0; i < BATCH_SIZE; i++) {
             if (!topics.hasNext() || !session.isOpen() || subscriber.isRemoved) {
                 subscriber.isReplaying = false;
+                session.memory().release(sizeBytes());
                 return false;
             }
             if (session.queue().deferIfCongested(reschedule)) {

@@ -11,6 +11,7 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Publish;
@@ -21,9 +22,15 @@ import java.util.function.Consumer;
 
 /** A realm on a peer node, reached through one proxy session per channel. Thread-safe. */
 final class PeerRealm implements RemoteDealer {
+    /** The size of a pending query with its timer and callbacks. */
+    private static final int QUERY_BYTES = 1024;
+
+    /** Callers are paused while the unanswered queries of the realm exceed this. */
+    private static final int MAX_UNANSWERED_BYTES = 1 << 20;
 
     private final PeerNode peerNode;
     private final Realm realm;
+    private final MemoryAccount queryMemory;
     private final @Nullable PeerForwardingSession[] proxies;
     private volatile boolean closed;
     private volatile PeerRoutes routes;
@@ -50,6 +57,7 @@ final class PeerRealm implements RemoteDealer {
     PeerRealm(PeerNode peerNode, Realm realm) {
         this.peerNode = peerNode;
         this.realm = realm;
+        this.queryMemory = realm.policy().memory().openUnsheddable("the queries to a node");
         this.proxies = new PeerForwardingSession[peerNode.channelCount()];
         this.routes = newRoutes();
     }
@@ -316,8 +324,25 @@ final class PeerRealm implements RemoteDealer {
         PeerChannel channel = peerNode.channel(0);
         if (channel == null || !peerNode.isReady()) {
             callback.accept(null);
-        } else {
-            channel.loop().execute(() -> channel.query(realm, caller.id(), request, callback));
+            return;
         }
+        // The query outlives its call if another node answers first, or the call times out.
+        long bytes = QUERY_BYTES + request.heapSize();
+        queryMemory.reserve(bytes);
+        Runnable releaseCaller = caller.memory().account().retain();
+        boolean pauses = queryMemory.bytes() > MAX_UNANSWERED_BYTES;
+        if (pauses) {
+            caller.pause();
+        }
+        Consumer<@Nullable Message> onAnswered =
+                response -> {
+                    queryMemory.adjust(-bytes);
+                    releaseCaller.run();
+                    if (pauses) {
+                        caller.resumeLater();
+                    }
+                    callback.accept(response);
+                };
+        channel.loop().execute(() -> channel.query(realm, caller.id(), request, onAnswered));
     }
 }

@@ -15,7 +15,10 @@ import java.util.function.Predicate;
  * Thread-safe.
  */
 final class CallQueue {
-    private final Map<PendingCall, Payload> calls = new LinkedHashMap<>();
+    private static final int MIN_SHRINK_SIZE = 64;
+
+    private Map<PendingCall, Payload> calls = new LinkedHashMap<>();
+    private int peakSize;
     private long bytes;
 
     /** The largest payload since the queue was empty; it does not count towards the limit. */
@@ -36,6 +39,7 @@ final class CallQueue {
         }
         largest = exempt;
         calls.put(call, payload);
+        peakSize = Math.max(peakSize, calls.size());
         bytes += payload.length();
         return true;
     }
@@ -44,6 +48,10 @@ final class CallQueue {
         Payload payload = calls.remove(call);
         if (payload != null) {
             bytes -= payload.length();
+        }
+        if (peakSize > MIN_SHRINK_SIZE && calls.size() < peakSize / 8) {
+            calls = new LinkedHashMap<>(calls); // the table never shrinks, and is not charged
+            peakSize = calls.size();
         }
     }
 

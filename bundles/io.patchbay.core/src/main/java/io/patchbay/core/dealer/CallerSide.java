@@ -78,8 +78,9 @@ final class CallerSide {
         RouterSession caller = call.caller;
         long timeout = call.timeoutMillis();
         call.receivesProgress = receivesProgress(call);
+        long previousBytes = call.details.heapSize();
         call.details = callee.details(call, timeout);
-        if (call.details.heapSize() > MAX_UNCHARGED_DETAILS_BYTES
+        if (call.details.heapSize() - previousBytes > MAX_UNCHARGED_DETAILS_BYTES
                 && !call.tryCharge(call.details)) {
             refuse(call, SessionMemory.EXHAUSTED);
             return;

@@ -3,9 +3,9 @@ package io.patchbay.core.meta;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.WampError;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The calls that wait for the event logs, by session. Each method runs on the caller's loop. */
@@ -43,7 +43,8 @@ final class HistoryCalls {
         if (existing != null) {
             return existing;
         }
-        var calls = new HashMap<Long, HistoryCall>();
+        // Unlike a hash table, a tree does not keep the size that it once had.
+        var calls = new TreeMap<Long, HistoryCall>();
         bySession.put(caller, calls);
         caller.addCloseListener(
                 () -> {

@@ -445,7 +445,7 @@ public final class RouterSession implements Session, FlowControlled {
         }
         var all = new ArrayList<T>(entries.size());
         entries.drain(all::add);
-        loopState.incrementalTasks().addForEach(all.iterator(), cleanup);
+        loopState.incrementalTasks().addForEach(all.iterator(), cleanup, memory.account().retain());
     }
 
     /** Runs a close listener, catching exceptions so that the remaining listeners still run. */
