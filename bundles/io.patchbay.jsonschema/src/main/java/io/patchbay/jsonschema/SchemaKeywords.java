@@ -8,6 +8,7 @@ import dev.harrel.jsonschema.Evaluator.Result;
 import dev.harrel.jsonschema.EvaluatorFactory;
 import dev.harrel.jsonschema.JsonNode;
 import dev.harrel.jsonschema.SchemaParsingContext;
+import dev.harrel.jsonschema.SimpleType;
 
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,7 +47,51 @@ final class SchemaKeywords implements EvaluatorFactory {
             return Optional.of(IGNORED);
         }
         Map<String, JsonNode> siblings = schema.getCurrentSchemaObject();
-        return keyword(schema, name, value).map(keyword -> new Metered(name, keyword, siblings));
+        return keyword(schema, name, value)
+                .map(
+                        keyword ->
+                                new Metered(
+                                        name,
+                                        keyword,
+                                        siblings,
+                                        typesReadAsText(name, value, siblings)));
+    }
+
+    /** Returns the types of the values in which a keyword reads the strings as text. */
+    private static Set<SimpleType> typesReadAsText(
+            String name, JsonNode value, Map<String, JsonNode> siblings) {
+        return switch (name) {
+            case "pattern" -> Set.of(SimpleType.STRING);
+            case "minLength" -> declaresBinary(siblings) ? Set.of() : Set.of(SimpleType.STRING);
+            case "const" -> Set.of(value.getNodeType());
+            case "enum" ->
+                    value.asArray().stream()
+                            .map(JsonNode::getNodeType)
+                            .collect(Collectors.toUnmodifiableSet());
+            default -> Set.of();
+        };
+    }
+
+    private static boolean declaresBinary(Map<String, JsonNode> keywords) {
+        JsonNode format = keywords.get("format");
+        return (format != null && format.asString().equals("binary"))
+                || keywords.containsKey("contentMediaType")
+                || keywords.containsKey("contentEncoding");
+    }
+
+    /**
+     * A receiver may convert binary data to text that the schema forbids. This ends the validation,
+     * because {@code not}, {@code if} or {@code oneOf} could turn a failure into a success.
+     */
+    private static void rejectBinary(JsonNode node) {
+        if (node.isArray()) {
+            node.asArray().forEach(SchemaKeywords::rejectBinary);
+        } else if (node.isObject()) {
+            node.asObject().values().forEach(SchemaKeywords::rejectBinary);
+        } else if (node.isString() && node.asString().startsWith("\0")) {
+            throw new ValidationAbortedException(
+                    node.getJsonPointer(), "Value is binary, but the schema constrains it as text");
+        }
     }
 
     private static Optional<Evaluator> keyword(
@@ -159,12 +204,18 @@ final class SchemaKeywords implements EvaluatorFactory {
     private static final class Metered implements Evaluator {
         private final Evaluator keyword;
         private final boolean isReference;
+        private final Set<SimpleType> typesReadAsText;
         private final long maxLength;
         private final long maxItems;
         private final long maxProperties;
 
-        Metered(String name, Evaluator keyword, Map<String, JsonNode> siblings) {
+        Metered(
+                String name,
+                Evaluator keyword,
+                Map<String, JsonNode> siblings,
+                Set<SimpleType> typesReadAsText) {
             this.keyword = keyword;
+            this.typesReadAsText = typesReadAsText;
             this.isReference = name.equals("$ref");
             // Older drafts ignore the siblings of a reference.
             Map<String, JsonNode> limits =
@@ -189,6 +240,12 @@ final class SchemaKeywords implements EvaluatorFactory {
             }
             if (isReference) {
                 return evaluation.evaluateReference(keyword, context, node);
+            }
+            if (typesReadAsText.contains(node.getNodeType())) {
+                if (node.isArray() || node.isObject()) {
+                    evaluation.spendOnTree(node);
+                }
+                rejectBinary(node);
             }
             return evaluation.evaluate(isTooLarge(node) ? SKIPPED : keyword, context, node);
         }

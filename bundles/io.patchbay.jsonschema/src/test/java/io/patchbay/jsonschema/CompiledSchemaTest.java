@@ -82,6 +82,43 @@ class CompiledSchemaTest {
         assertThat(text.validate(new byte[31], new DecodeBudget())).isNotEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'items': {'pattern': '^[^d]*$'}}",
+                "{'items': {'not': {'pattern': 'admin'}}}",
+                "{'items': {'not': {'const': 'admin'}}}",
+                "{'items': {'if': {'enum': [1, 'admin']}, 'then': false}}",
+                "{'items': {'minLength': 6}}",
+                "{'not': {'const': ['admin']}}"
+            })
+    void rejectsBinaryDataThatIsConstrainedAsText(String document) throws InvalidJsonException {
+        var text = new CompiledSchema(json(document));
+
+        for (Object binary : List.of("admin".getBytes(StandardCharsets.UTF_8), "\0YWRtaW4=")) {
+            assertThat(text.validate(List.of(binary), new DecodeBudget()))
+                    .containsExactly(
+                            new JsonSchema.Violation(
+                                    "/0", "Value is binary, but the schema constrains it as text"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{'items': {'type': 'string'}}",
+                "{'items': {'type': 'string', 'format': 'binary', 'minLength': 1}}",
+                "{'items': {'contentMediaType': 'image/png', 'minLength': 1}}",
+                "{'items': {'not': {'const': null}}}",
+                "{'oneOf': [{'enum': ['none']}, {'type': 'array'}]}"
+            })
+    void acceptsOtherBinaryData(String document) throws InvalidJsonException {
+        var files = new CompiledSchema(json(document));
+
+        assertThat(files.validate(List.of(new byte[3]), new DecodeBudget())).isEmpty();
+    }
+
     @Test
     void resolvesInternalReferences() {
         var tree =

@@ -13,7 +13,8 @@ public interface JsonSchema {
     /**
      * Returns up to 20 violations, or an empty list if the value is valid. The time is limited in
      * proportion to the size of the value, which is invalid if it needs more. Binary data counts as
-     * the string that stands for it in WAMP's JSON format.
+     * the string that stands for it in WAMP's JSON format, and is invalid where the schema
+     * constrains it as text, such as with a pattern.
      *
      * @param budget charged with the memory that the validation needs
      * @throws io.patchbay.wamp.format.DecodeLimitException if the budget is exceeded
