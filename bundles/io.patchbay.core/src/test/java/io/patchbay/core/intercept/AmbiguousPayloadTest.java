@@ -87,6 +87,9 @@ class AmbiguousPayloadTest {
                     json|["\\ud800"]|surrogate
                     json|[{"\\udc00": 1}]|surrogate
                     json|["\\u0000YQ ="]|NUL
+                    json|["\\ufeffa"]|byte order mark
+                    cbor|8164efbbbf61|byte order mark
+                    msgpack|91a3efbbbf|byte order mark
                     json|[100.00000000000000000001]|double
                     json|[-1e-400]|double
                     json|[1e400]|not finite

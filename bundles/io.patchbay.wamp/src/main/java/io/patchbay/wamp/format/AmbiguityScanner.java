@@ -20,6 +20,8 @@ final class AmbiguityScanner implements ValueWriter {
     private static final long FNV_OFFSET_BASIS = 0xcbf2_9ce4_8422_2325L;
     private static final long FNV_PRIME = 0x100_0000_01b3L;
     private static final char BYTE_ORDER_MARK = 0xfeff;
+    private static final byte[] UTF8_BYTE_ORDER_MARK =
+            String.valueOf(BYTE_ORDER_MARK).getBytes(UTF_8);
 
     private final List<Container> path = new ArrayList<>();
 
@@ -198,15 +200,22 @@ final class AmbiguityScanner implements ValueWriter {
         if (hasUnpairedSurrogate(value)) {
             rejectValue("an unpaired surrogate");
         }
-        endString(value.startsWith("\0"));
+        endString(value.startsWith("\0"), !value.isEmpty() && value.charAt(0) == BYTE_ORDER_MARK);
     }
 
     @Override
     public void writeString(byte[] utf8, int offset, int length) {
-        endString(length > 0 && utf8[offset] == 0);
+        int markLength = UTF8_BYTE_ORDER_MARK.length;
+        int end = offset + Math.min(length, markLength);
+        endString(
+                length > 0 && utf8[offset] == 0,
+                Arrays.equals(utf8, offset, end, UTF8_BYTE_ORDER_MARK, 0, markLength));
     }
 
-    private void endString(boolean startsWithNul) {
+    private void endString(boolean startsWithNul, boolean startsWithByteOrderMark) {
+        if (startsWithByteOrderMark) {
+            rejectValue("a string that starts with a byte order mark"); // dropped by TextDecoder
+        }
         if (startsWithNul) {
             rejectValue("a string that starts with NUL, which marks a binary in JSON");
         }
