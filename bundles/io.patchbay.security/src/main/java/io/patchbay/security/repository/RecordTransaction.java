@@ -65,6 +65,8 @@ public final class RecordTransaction implements RecordView {
                 new RecordTransaction(stored, writer.origin(), writer.clock(), writer.random());
         T result = operation.apply(nested);
         stored.writes.putAll(nested.stored.writes);
+        nested.stored.writes.keySet().forEach(stored.fallbacks::remove);
+        stored.fallbacks.putAll(nested.stored.fallbacks);
         stored.view = null;
         orphans.addAll(nested.orphans);
         discarded.putAll(nested.discarded);
@@ -117,14 +119,25 @@ public final class RecordTransaction implements RecordView {
 
     /**
      * Records the presence or absence of list elements as changed. A repeated removal then wins
-     * over a concurrent addition on another node.
+     * over a concurrent addition on another node. If the transaction has already changed the
+     * record, {@link #shrink} keeps only that change.
      */
     public void reassert(RecordId id, String field, Collection<String> names) {
+        if (names.isEmpty()) {
+            return;
+        }
+        boolean isChanged =
+                new CurrentRecords(stored.base)
+                        .bytes(id)
+                        .filter(old -> !hasValue(id, old))
+                        .isPresent();
+        Optional<byte[]> fallback = isChanged ? stored.read(id) : Optional.empty();
         reassertFacts(
                 id,
                 names.stream()
                         .map(name -> Fact.name(field, PrincipalNames.normalize(name)))
                         .collect(Collectors.toSet()));
+        fallback.ifPresent(value -> stored.fallbacks.put(id, value));
     }
 
     private void reassertFacts(RecordId id, Set<String> facts) {
@@ -240,13 +253,20 @@ public final class RecordTransaction implements RecordView {
     }
 
     /**
-     * Reduces what a transaction that removes records adds to the store, after a quota has refused
-     * it. Drops the tombstones and markers that only concern records which this node does not have,
-     * and removes the discarded records in the same commit, so that a new token can replace them.
+     * Reduces what a transaction that removes records or list elements adds to the store, after a
+     * quota has refused it. Drops the tombstones, markers and history that only concern what this
+     * node does not have, and removes the discarded records in the same commit, so that a new token
+     * can replace them.
      *
      * @return whether the transaction has changed
      */
     public boolean shrink() {
+        Map<RecordId, byte[]> fallbacks = Map.copyOf(stored.fallbacks);
+        fallbacks.forEach(stored::write);
+        return shrinkRemovals() || !fallbacks.isEmpty();
+    }
+
+    private boolean shrinkRemovals() {
         boolean hasDiscarded = !discarded.isEmpty();
         discarded.keySet().forEach(id -> stored.write(id, null));
         discarded.clear();
@@ -325,6 +345,9 @@ public final class RecordTransaction implements RecordView {
         private final Map<RecordId, Optional<byte[]>> writes = new LinkedHashMap<>();
         private final Map<RecordId, Optional<byte[]>> reads = new HashMap<>();
 
+        /** Smaller values for some of the writes, in case a quota refuses them. */
+        private final Map<RecordId, byte[]> fallbacks = new HashMap<>();
+
         private @Nullable CurrentRecords view;
 
         Overlay(StoredRecords base) {
@@ -342,6 +365,7 @@ public final class RecordTransaction implements RecordView {
         void write(RecordId id, byte @Nullable [] value) {
             reads.computeIfAbsent(id, base::read);
             writes.put(id, Optional.ofNullable(value));
+            fallbacks.remove(id);
             view = null;
         }
 
