@@ -126,12 +126,11 @@ public final class ChannelMemoryAccount {
     }
 
     /**
-     * Opens an account for partially received messages that closes the channel when it is shed.
-     * Returns null if the whole channel is charged already, or was not accepted by a {@link
-     * SocketListener}.
+     * Opens an account for partially received messages. Returns null if the whole channel is
+     * charged already, or was not accepted by a {@link SocketListener}.
      */
-    @Nullable MemoryAccount openInputAccount(MemoryBudget budget, Object owner) {
-        return loops == null || meter != null ? null : budget.open(owner, closeLater(loops));
+    @Nullable MemoryAccount openInputAccount(MemoryBudget budget, Object owner, Runnable onShed) {
+        return loops == null || meter != null ? null : budget.open(owner, onShed);
     }
 
     private Runnable closeLater(EventLoops eventLoops) {

@@ -32,8 +32,8 @@ public final class ChannelTracker {
     }
 
     /**
-     * Tracks a channel until it closes. A channel added after {@link #shutDown} is closed
-     * immediately.
+     * Tracks a channel until it has closed and its input is delivered. A channel added after {@link
+     * #shutDown} is closed immediately.
      */
     public void add(Channel channel) {
         open.add(channel);
@@ -54,10 +54,24 @@ public final class ChannelTracker {
     public void shutDown(Uri reason, Duration gracePeriod) {
         isShutDown = true;
         var event = new ShutdownEvent(reason);
-        forEach(channel -> channel.pipeline().fireUserEventTriggered(event));
+        forEach(
+                channel -> {
+                    if (channel.isOpen()) {
+                        channel.pipeline().fireUserEventTriggered(event);
+                    }
+                });
         if (!awaitEmpty(gracePeriod)) {
-            forEach(NettyChannels::closeNow);
+            forEach(ChannelTracker::abort);
             awaitEmpty(FORCED_CLOSE_TIMEOUT);
+        }
+    }
+
+    private static void abort(Channel channel) {
+        NettyConnection connection = NettyConnection.of(channel);
+        if (connection == null) {
+            NettyChannels.closeNow(channel);
+        } else {
+            connection.abort();
         }
     }
 
@@ -76,7 +90,17 @@ public final class ChannelTracker {
     }
 
     private void onChannelClosed(ChannelFuture future) {
-        open.remove(future.channel());
+        Channel channel = future.channel();
+        NettyConnection connection = NettyConnection.of(channel);
+        if (connection == null) {
+            remove(channel);
+        } else {
+            connection.whenDisconnected(() -> remove(channel));
+        }
+    }
+
+    private void remove(Channel channel) {
+        open.remove(channel);
         if (isShutDown && open.isEmpty()) {
             allClosed.countDown();
         }

@@ -29,6 +29,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
+    /** Limits how long undelivered input keeps a session alive after its channel has closed. */
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
+
     final NettyConnection connection;
     private final @Nullable Duration frameTimeout;
     private TrafficCounters.@Nullable PerLoop traffic;
@@ -137,14 +140,26 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        discardBuffer();
-        waiting = null;
-        closeInboundAccount();
         if (frameTimer != null) {
             frameTimer.cancel();
         }
         if (heartbeat != null) {
             heartbeat.stop();
+        }
+        // Epoll reads to the end of the stream even while reading is paused.
+        if (frameTimeout != null && connection.deferDisconnect(this::disconnect)) {
+            frameTimer = connection.loop().schedule(connection::abort, DELIVERY_TIMEOUT);
+        } else {
+            disconnect();
+        }
+    }
+
+    private void disconnect() {
+        discardBuffer();
+        waiting = null;
+        closeInboundAccount();
+        if (frameTimer != null) {
+            frameTimer.cancel();
         }
         connection.onDisconnected();
     }
@@ -176,7 +191,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     private void chargeInput(long additionalBytes) {
         long bytes =
                 inputCapacity() + additionalBytes + (waiting == null ? 0 : waiting.data.length);
-        if (bytes <= UNCHARGED_BYTES || frameTimeout == null || !connection.channel().isActive()) {
+        if (bytes <= UNCHARGED_BYTES || frameTimeout == null || !retainsInput()) {
             closeInboundAccount();
             return;
         }
@@ -260,7 +275,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
                 chargeInput();
             }
         } catch (RuntimeException e) {
-            connection.channel().pipeline().fireExceptionCaught(e);
+            connection.onTaskFailure(e);
         } finally {
             connection.loop().largeMessages().release(size);
         }
@@ -288,6 +303,10 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         }
         chargeInput(bytes);
         return inboundAccount == null || !inboundAccount.isShed();
+    }
+
+    private boolean retainsInput() {
+        return connection.channel().isActive() || connection.mayDeliverAfterClose();
     }
 
     private void closeInboundAccount() {

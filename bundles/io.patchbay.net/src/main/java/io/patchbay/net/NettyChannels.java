@@ -117,7 +117,7 @@ public final class NettyChannels {
     }
 
     /** Closes a channel immediately, bypassing its outbound handlers. */
-    static void closeNow(Channel channel) {
+    public static void closeNow(Channel channel) {
         channel.eventLoop().execute(() -> channel.unsafe().close(channel.unsafe().voidPromise()));
     }
 

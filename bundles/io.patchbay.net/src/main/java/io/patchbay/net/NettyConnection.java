@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Base class of connections over a Netty channel. It coalesces the messages sent during one event
@@ -28,7 +30,7 @@ import java.util.Arrays;
  * otherwise.
  *
  * <p>The transport must call {@link #attach} once the router has accepted the connection. Its
- * {@link FrameHandler} calls {@link #onDisconnected} when the channel becomes inactive. It may
+ * {@link FrameHandler} calls {@link #onDisconnected} after the channel became inactive. It may
  * deliver messages only while {@link #isReading} is true.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // outcomes reach the pipeline's handlers
@@ -70,7 +72,11 @@ public abstract class NettyConnection implements SharingConnection {
 
     private static final Duration MEMORY_RETRY_DELAY = Duration.ofMillis(100);
 
+    private static final AttributeKey<NettyConnection> KEY =
+            AttributeKey.valueOf(NettyConnection.class, "connection");
+
     private final Channel channel;
+    private final CompletableFuture<Boolean> disconnected = new CompletableFuture<>();
     private final NettyLoop loop;
     private final ConnectionInfo info;
     private final int maxMessageBytes;
@@ -80,6 +86,9 @@ public abstract class NettyConnection implements SharingConnection {
     private @Nullable OutputBacklog backlog;
     private @Nullable Timer closeTimer;
     private @Nullable MemoryAccount stalledAccount;
+
+    /** Set while input is still being delivered after the channel has closed. */
+    private @Nullable Runnable deferredDisconnect;
 
     /** The average length of recent batches. */
     private int batchBytes;
@@ -204,13 +213,19 @@ public abstract class NettyConnection implements SharingConnection {
     /** See {@link ChannelMemoryAccount#openInputAccount}. */
     final @Nullable MemoryAccount openInputAccount() {
         return ChannelMemoryAccount.of(channel)
-                .openInputAccount(NodeMemory.SHARED.realm(realm).input(), "session " + session);
+                .openInputAccount(
+                        NodeMemory.SHARED.realm(realm).input(),
+                        "session " + session,
+                        () -> loop.execute(this::abort));
     }
 
     @Override
     public final void markUnauthenticated() {
         authenticated = false;
         ChannelMemoryAccount.of(channel).markUnauthenticated();
+        if (deferredDisconnect != null) {
+            abort(); // a closed channel cannot be charged for another handshake
+        }
     }
 
     @Override
@@ -247,6 +262,60 @@ public abstract class NettyConnection implements SharingConnection {
     /** Sets the handler once the router has accepted the connection. */
     public final void attach(ConnectionHandler newHandler) {
         handler = newHandler;
+        channel.attr(KEY).set(this);
+    }
+
+    /** Returns the channel's connection, or null before {@link #attach}. */
+    static @Nullable NettyConnection of(Channel channel) {
+        return channel.hasAttr(KEY) ? channel.attr(KEY).get() : null;
+    }
+
+    /** Runs the task once {@link #onDisconnected} has been called. */
+    final void whenDisconnected(Runnable task) {
+        disconnected.thenRun(task);
+    }
+
+    /** Returns whether buffered input may outlive the channel. */
+    final boolean mayDeliverAfterClose() {
+        return authenticated && !closing;
+    }
+
+    /**
+     * Keeps the connection of a closed channel alive if the transport has held back input. Output
+     * is discarded from now on.
+     *
+     * @param disconnect runs when the input has been delivered, or the connection is closed or
+     *     aborted
+     * @return false if the caller must disconnect now
+     */
+    final boolean deferDisconnect(Runnable disconnect) {
+        boolean isHeldBack =
+                pausedByCongestion || resumeScheduled || (pausedByTransport && handlerReading);
+        if (!isHeldBack || !mayDeliverAfterClose()) {
+            return false;
+        }
+        deferredDisconnect = disconnect;
+        flushLater(); // lifts the pauses that wait for the output to drain
+        return true;
+    }
+
+    private void completeDisconnect() {
+        Runnable disconnect = deferredDisconnect;
+        deferredDisconnect = null;
+        if (disconnect != null) {
+            disconnect.run();
+        }
+    }
+
+    /** Handles an unexpected error in a task of this connection. */
+    final void onTaskFailure(RuntimeException cause) {
+        if (channel.isActive()) {
+            channel.pipeline().fireExceptionCaught(cause);
+        } else {
+            // The pipeline of a closed channel has no handlers.
+            NettyChannels.logFailure("WAMP", channel, cause);
+            abort();
+        }
     }
 
     /** Returns whether messages may be delivered now. If not, the transport must buffer them. */
@@ -457,15 +526,34 @@ public abstract class NettyConnection implements SharingConnection {
     @Override
     public final void abort() {
         closing = true;
-        NettyChannels.closeNow(channel);
+        if (deferredDisconnect == null) {
+            NettyChannels.closeNow(channel);
+        } else {
+            loop.execute(this::completeDisconnect);
+        }
     }
 
     /**
-     * Releases resources and notifies the handler. Must be called when the channel becomes
+     * Releases resources and notifies the handler. Must be called after the channel became
      * inactive.
      */
     public void onDisconnected() {
         closing = true;
+        discardOutput();
+        if (closeTimer != null) {
+            closeTimer.cancel();
+        }
+        try {
+            if (handler != null) {
+                handler.closed();
+                handler = null;
+            }
+        } finally {
+            disconnected.complete(true);
+        }
+    }
+
+    private void discardOutput() {
         releaseStalledOutput();
         if (batch != null) {
             batch.release();
@@ -475,18 +563,15 @@ public abstract class NettyConnection implements SharingConnection {
             backlog.clear();
             backlog = null;
         }
-        if (closeTimer != null) {
-            closeTimer.cancel();
-        }
-        if (handler != null) {
-            handler.closed();
-            handler = null;
-        }
     }
 
     /** Flushes the messages sent during this iteration. Called by {@link NettyLoop}. */
     final void flush() {
         flushScheduled = false;
+        if (deferredDisconnect != null) {
+            discardOutput();
+            onAllWritten();
+        }
         if (!channel.isActive()) {
             return;
         }
@@ -535,6 +620,10 @@ public abstract class NettyConnection implements SharingConnection {
     }
 
     private void write(ByteBuf out) {
+        if (deferredDisconnect != null) {
+            out.release();
+            return;
+        }
         progress.sample(channel);
         channel.write(out, channel.voidPromise());
         progress.sample(channel);
@@ -597,13 +686,15 @@ public abstract class NettyConnection implements SharingConnection {
 
     private void onAllWritten() {
         try {
-            if (closing) {
+            if (!closing) {
+                onDrained();
+            } else if (deferredDisconnect == null) {
                 closeOutput();
             } else {
-                onDrained();
+                completeDisconnect();
             }
         } catch (RuntimeException e) {
-            channel.pipeline().fireExceptionCaught(e);
+            onTaskFailure(e);
         }
     }
 
@@ -634,10 +725,14 @@ public abstract class NettyConnection implements SharingConnection {
         resumeScheduled = false;
         try {
             if (reading && (closing || drainBacklog()) && reading) {
-                channel.config().setAutoRead(true);
+                if (deferredDisconnect == null) {
+                    channel.config().setAutoRead(true);
+                } else {
+                    completeDisconnect();
+                }
             }
         } catch (RuntimeException e) {
-            channel.pipeline().fireExceptionCaught(e);
+            onTaskFailure(e);
         }
     }
 }

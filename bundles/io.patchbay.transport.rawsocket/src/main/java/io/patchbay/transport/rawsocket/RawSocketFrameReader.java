@@ -43,7 +43,8 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         NettyChannels.logFailure("RawSocket", context.channel(), cause);
         if (NettyChannels.isPeerFailure(cause)) {
-            connection.abort();
+            // Unlike an abort, this keeps the messages that arrived before a reset.
+            NettyChannels.closeNow(context.channel());
         } else {
 
             connection.close(CloseReason.INTERNAL_ERROR);

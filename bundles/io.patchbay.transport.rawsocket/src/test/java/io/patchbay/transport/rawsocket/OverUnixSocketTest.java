@@ -21,10 +21,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 @DisabledOnOs(OS.WINDOWS)
 class OverUnixSocketTest extends RawSocketTransportTest {
     @TempDir Path directory;
+    private int serverCount;
 
     @Override
     String[] settings() {
-        return settings("auto", "contract.sock");
+        return settings("auto", "contract" + serverCount++ + ".sock");
     }
 
     @ParameterizedTest

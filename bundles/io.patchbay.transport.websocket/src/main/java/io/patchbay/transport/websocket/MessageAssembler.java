@@ -19,6 +19,9 @@ final class MessageAssembler {
     /** The highest compression ratio of DEFLATE. */
     private static final long MAX_EXPANSION = 1032;
 
+    /** A compression ratio that most messages stay below. */
+    private static final long USUAL_EXPANSION = 8;
+
     private final WebSocketConnection connection;
     private final int opcode;
     private final @Nullable PerMessageDeflate compression;
@@ -172,7 +175,7 @@ final class MessageAssembler {
         try {
             int inflated = codec.inflate(data, offset, length, limit);
             if (inflated == MessageInflater.TOO_BIG && limit < messageLimit()) {
-                inflateLarge(codec, data, offset, length);
+                inflateLarge(codec, data, offset, length, limit);
             } else if (inflated == MessageInflater.TOO_BIG) {
                 connection.reserveMemory(2L * messageLimit()); // the inflater keeps its buffer
 
@@ -189,10 +192,18 @@ final class MessageAssembler {
         }
     }
 
-    private void inflateLarge(PerMessageDeflate codec, byte[] data, int offset, int length) {
-        int size = (int) Math.min(messageLimit(), MAX_EXPANSION * length);
+    /** Tries a likely size first, because the worst case would keep other messages waiting. */
+    private void inflateLarge(
+            PerMessageDeflate codec, byte[] data, int offset, int length, int exceeded) {
+        // With context takeover, the output of a failed attempt must stay in the inflater.
+        long retained = MessageInflater.MAX_RETAINED_BYTES - 1L;
+        long likely =
+                codec.contextTakeover() ? retained : Math.max(retained, USUAL_EXPANSION * length);
+        int limit = exceeded < likely ? (int) Math.min(likely, messageLimit) : messageLimit;
+        int size = (int) Math.min(connection.inboundLimit(limit), MAX_EXPANSION * length);
         FrameHandler.MessageProcessor inflater =
-                (bytes, from, count) -> inflate(codec, bytes, from, count, messageLimit());
+                (bytes, from, count) ->
+                        inflate(codec, bytes, from, count, connection.inboundLimit(limit));
         connection.reader().processLarge(data, offset, length, size, inflater);
     }
 

@@ -98,7 +98,7 @@ final class WebSocketFrameReader extends FrameHandler {
         hasBacklog = true;
         if (bufferedBytes + in.readableBytes() - settings.frameLimitBytes() > MAX_BACKLOG_BYTES) {
             in.skipBytes(in.readableBytes());
-            connection.channel().close();
+            connection.abort();
         } else {
             append(in, in.readableBytes(), 0);
         }

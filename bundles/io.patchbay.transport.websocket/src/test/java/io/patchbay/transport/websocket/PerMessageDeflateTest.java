@@ -10,9 +10,11 @@ import static io.patchbay.transport.websocket.WsClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.net.LargeMessageLimiter;
+import io.patchbay.net.NettyConnection;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testsupport.StubSharedMessage;
@@ -381,6 +383,55 @@ class PerMessageDeflateTest extends WsTest {
             for (byte[] message : messages) {
                 assertThat(peer.nextMessage()).isEqualTo(message);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deliversWaitingMessagesAfterTheChannelHasClosed(boolean takeover) throws IOException {
+        configure("compression.context.takeover", String.valueOf(takeover));
+        router.echo();
+        byte[] small = {1};
+        byte[] large = new byte[300_000];
+        try (WsClient client = connect("msgpack", OFFER)) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            var connection = (NettyConnection) peer.connection();
+            LargeMessageLimiter limiter = connection.loop().largeMessages();
+            assertThat(limiter.tryAcquire(Integer.MAX_VALUE)).isTrue();
+            client.write(
+                    WsClient.concat(
+                            compressedFrame(small),
+                            compressedFrame(large),
+                            compressedFrame(small),
+                            WsClient.close(1000, "")));
+            assertThat(peer.nextMessage()).isEqualTo(small);
+
+            // Only epoll would notice the client's close while reading is paused.
+            connection.channel().close().syncUninterruptibly();
+            boolean isClosed = peer.onLoop(unused -> peer.isClosed());
+            limiter.release(Integer.MAX_VALUE);
+
+            assertThat(isClosed).isFalse();
+            assertThat(peer.nextMessage()).isEqualTo(large);
+            assertThat(peer.nextMessage()).isEqualTo(small);
+            peer.awaitClosed();
+        }
+    }
+
+    @Test
+    void reservesLittleForAnOrdinaryCompressionRatio() throws IOException {
+        byte[] message = new byte[200_000];
+        new Random(1).nextBytes(message);
+        try (WsClient client = connect("msgpack", OFFER)) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            LargeMessageLimiter limiter = ((NettyLoop) peer.connection().loop()).largeMessages();
+            int others = Math.toIntExact(MemoryPolicy.DOCUMENT.bytes() / 2 - 2_000_000);
+            assertThat(limiter.tryAcquire(others)).isTrue();
+
+            client.write(compressedFrame(message));
+
+            assertThat(peer.nextMessage()).isEqualTo(message);
+            limiter.release(others);
         }
     }
 }
