@@ -271,7 +271,8 @@ final class HttpWampConnection implements SharingConnection {
     }
 
     /** Queues a send request. The response is completed once its messages have been delivered. */
-    void handleSend(byte[] body, CompletableFuture<HttpResponse> response) {
+    void handleSend(HttpRequest request, CompletableFuture<HttpResponse> response) {
+        byte[] body = request.body();
         if (closeReason != null || !reserveMemory(2L * body.length)) {
             response.complete(TransportResponses.notFound());
             return;
@@ -281,7 +282,9 @@ final class HttpWampConnection implements SharingConnection {
             boolean isText = subprotocol.serializer().isText();
             var batch =
                     subprotocol.isBatched() ? new BatchReader(body, 0, body.length, isText) : null;
-            sendRequests.addLast(new SendRequest(body, batch, response));
+            var send = new SendRequest(body, batch, response);
+            sendRequests.addLast(send);
+            request.exchange().onAbort(() -> loop.execute(() -> onSendAborted(send)));
             queuedBytes += body.length;
             if (queuedBytes - deliveryMode.endpoint().messageLimitBytes() > MAX_BACKLOG_BYTES) {
                 onProtocolViolation("inbound queue limit exceeded by pending send requests");
@@ -292,6 +295,14 @@ final class HttpWampConnection implements SharingConnection {
         }
         if (!deliveryScheduled) {
             deliver();
+        }
+    }
+
+    /** The charge of an HTTP request ends with it, but its messages stay queued. */
+    private void onSendAborted(SendRequest send) {
+        if (!send.isAnswered()) {
+            MemoryBudget payer = trusted ? NodeMemory.SHARED.realm(realm).input() : budget;
+            send.chargeTo(payer.open("a queued message from " + info.remote(), this::abort));
         }
     }
 

@@ -181,7 +181,7 @@ final class HttpWampEndpoint implements HttpRoute {
         Runnable task =
                 switch (operation.action()) {
                     case "receive" -> () -> connection.handleReceive(request, response);
-                    case "send" -> () -> connection.handleSend(request.body(), response);
+                    case "send" -> () -> connection.handleSend(request, response);
                     default ->
                             () -> {
                                 connection.closeNow();

@@ -3,6 +3,7 @@ package io.patchbay.transport.http;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.BatchReader;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.support.memory.MemoryAccount;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** An HTTP request that carries one inbound message or a batch. Confined to the event loop. */
 final class SendRequest {
+    /** The estimated heap size of an abandoned request and its account, without the body. */
+    private static final int OVERHEAD_BYTES = 512;
+
     private final byte[] body;
     private final CompletableFuture<HttpResponse> responseFuture;
     private final @Nullable BatchReader batch;
     private boolean isDone;
+    private @Nullable MemoryAccount account;
 
     /**
      * Creates a request.
@@ -55,7 +60,21 @@ final class SendRequest {
         return batch.length();
     }
 
+    boolean isAnswered() {
+        return responseFuture.isDone();
+    }
+
+    /** Releases the abandoned HTTP request, and charges the body until {@link #respond}. */
+    void chargeTo(MemoryAccount payer) {
+        responseFuture.complete(HttpResponse.of(503));
+        account = payer;
+        payer.reserve((long) OVERHEAD_BYTES + body.length);
+    }
+
     void respond(HttpResponse response) {
+        if (account != null) {
+            account.close();
+        }
         responseFuture.complete(response);
     }
 }

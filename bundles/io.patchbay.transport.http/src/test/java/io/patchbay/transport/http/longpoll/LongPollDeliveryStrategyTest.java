@@ -447,4 +447,34 @@ class LongPollDeliveryStrategyTest {
                 .doesNotContain(ProblemKind.CONFIG_INVALID);
         connect("wamp.2.json").close();
     }
+
+    @Test
+    void chargesAQueuedSendAfterItsRequestHasTimedOut() throws Exception {
+        server.close();
+        server = new LongPollTestServer(Map.of("response.timeout", "2s"), router);
+        Uri realm = Uri.of("com.example.abandoned");
+        MemoryBudget budget = NodeMemory.SHARED.realm(realm).input();
+        try (LongPollClient client = connect("wamp.2.json")) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            peer.onLoop(
+                    connection -> {
+                        connection.chargeTo(realm, 1);
+                        connection.markAuthenticated();
+                        connection.setReading(false);
+                        return true;
+                    });
+
+            assertThat(exchange("POST", client.path() + "/send", "x".repeat(500_000)).status())
+                    .isGreaterThan(500);
+            await().until(() -> budget.used() > 500_000 && budget.used() < 600_000);
+
+            peer.onLoop(
+                    connection -> {
+                        connection.setReading(true);
+                        return true;
+                    });
+            assertThat(peer.nextMessage()).hasSize(500_000);
+            await().until(() -> budget.used() < 100_000);
+        }
+    }
 }
