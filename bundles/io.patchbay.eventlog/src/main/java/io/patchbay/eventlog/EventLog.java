@@ -36,7 +36,7 @@ final class EventLog {
     private final LogContext context;
     private final LogCounters counters = new LogCounters();
 
-    /** Searches run one at a time, because each holds a result that is not charged yet. */
+    /** Searches run one at a time, so that only one holds a partial result. */
     private final Set<LogSearch> searches = new LinkedHashSet<>();
 
     private List<CompletableFuture<Void>> uncommitted = new ArrayList<>();

@@ -54,6 +54,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int TICKS_PER_SWEEP = 10;
 
+    /** The queue length up to which a canceled request still runs. */
+    private static final int MAX_CANCELED_REQUESTS = 64;
+
     /** The time that even a read without a wait gets to catch up. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -76,7 +79,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     /** Guards the following three fields. */
     private final Object inboxLock = new Object();
 
-    private List<Runnable> inbox = new ArrayList<>();
+    private Set<Runnable> inbox = new LinkedHashSet<>();
     private boolean isRoundScheduled;
     private boolean isStopping;
 
@@ -159,7 +162,25 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         throw e;
                     }
                 };
+        result.whenComplete(
+                (value, failure) -> {
+                    if (result.isCancelled()) {
+                        withdrawIfBacklogged(guarded);
+                    }
+                });
         return trySubmit(guarded) ? result : CompletableFuture.failedFuture(stopped());
+    }
+
+    /**
+     * A canceled request is no longer charged, so it must not pile up. A few may stay, because a
+     * reader that leaves has often just sent its last acknowledgement.
+     */
+    private void withdrawIfBacklogged(Runnable request) {
+        synchronized (inboxLock) {
+            if (inbox.size() > MAX_CANCELED_REQUESTS) {
+                inbox.remove(request);
+            }
+        }
     }
 
     private boolean trySubmit(Runnable operation) {
@@ -180,10 +201,10 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     }
 
     private void runRound() {
-        List<Runnable> operations;
+        Set<Runnable> operations;
         synchronized (inboxLock) {
             operations = inbox;
-            inbox = new ArrayList<>();
+            inbox = new LinkedHashSet<>();
             isRoundScheduled = false;
         }
         operations.forEach(EventLogService::runIsolated);

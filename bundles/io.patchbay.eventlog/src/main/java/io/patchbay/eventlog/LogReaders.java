@@ -3,7 +3,6 @@ package io.patchbay.eventlog;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.EventPage;
-import io.patchbay.spi.history.EventReader;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.wamp.Payload;
@@ -250,7 +249,7 @@ final class LogReaders {
 
     private Next respond(
             PendingRead read, List<LoggedEvent> events, Position position, boolean hasMore) {
-        if (!tryReserve(read.reader, events)) {
+        if (!events.isEmpty() && !read.reader.tryReserve(sizeOf(events))) {
             return fail(read, Errors.noMemory());
         }
         read.result.complete(
@@ -258,13 +257,13 @@ final class LogReaders {
         return Next.DONE;
     }
 
-    /** Charges a result to its reader. */
-    static boolean tryReserve(EventReader reader, List<LoggedEvent> events) {
+    /** Returns the heap size of events, in bytes. */
+    static long sizeOf(List<LoggedEvent> events) {
         long bytes = 0;
         for (LoggedEvent event : events) {
             bytes += EVENT_OVERHEAD_BYTES + event.topic().toString().length() + event.body().length;
         }
-        return bytes == 0 || reader.tryReserve(bytes);
+        return bytes;
     }
 
     private Next failWithGap(PendingRead read, String text, Position oldest) {

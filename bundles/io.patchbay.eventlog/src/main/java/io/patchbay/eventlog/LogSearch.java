@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Runs an {@link EventQuery}, one segment per step. A log has no index, so it first looks for the
@@ -39,6 +40,7 @@ final class LogSearch {
 
     private final Comparator<LogEntry> order;
     private long matchedBytes;
+    private long chargedBytes;
     private Phase phase = Phase.NEW;
 
     private enum Phase {
@@ -69,6 +71,27 @@ final class LogSearch {
             finish(storage, nodes);
         } else {
             scan(segments.removeFirst(), storage);
+            chargeHeldEvents();
+        }
+    }
+
+    /** Charges after each step, because the searches of all logs hold their events at once. */
+    private void chargeHeldEvents() {
+        long bytes =
+                LogReaders.sizeOf(
+                        Stream.concat(matches.stream(), bounds.values().stream())
+                                .map(LogEntry::event)
+                                .toList());
+        if (bytes <= chargedBytes) {
+            return;
+        }
+        if (reader.tryReserve(bytes - chargedBytes)) {
+            chargedBytes = bytes;
+        } else {
+            // A failed search stays reachable until the next round.
+            matches.clear();
+            bounds.clear();
+            result.completeExceptionally(Errors.noMemory());
         }
     }
 
@@ -164,11 +187,7 @@ final class LogSearch {
             }
         }
         List<LoggedEvent> events = matches.stream().map(LogEntry::event).toList();
-        if (LogReaders.tryReserve(reader, events)) {
-            result.complete(new EventPage(events, "", false, nodes.unreachable()));
-        } else {
-            result.completeExceptionally(Errors.noMemory());
-        }
+        result.complete(new EventPage(events, "", false, nodes.unreachable()));
     }
 
     private static boolean isRetained(@Nullable LogEntry entry, LogStorage storage) {

@@ -13,10 +13,13 @@ import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.EventPage;
+import io.patchbay.spi.history.EventQuery;
+import io.patchbay.spi.history.EventReader;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.testsupport.FrozenSamples;
@@ -664,5 +667,61 @@ class EventLogServiceTest {
                 .isEmpty();
         assertThat(await(b.service.deleteSubscription(realm, status.id()))).isTrue();
         assertThat(await(a.service.subscriptionsOf(realm, "", any -> true, 10))).isEmpty();
+    }
+
+    @Test
+    void withdrawsCanceledRequestsFromALongQueue() {
+        startCluster(1, 100, false);
+
+        for (int i = 0; i < 200; i++) {
+            var request =
+                    new ReadRequest(
+                            List.of(LOG),
+                            LOG.match(),
+                            LOG.uri(),
+                            start,
+                            null,
+                            1,
+                            Duration.ZERO,
+                            subscription("s" + i),
+                            RealmQuotas.NONE);
+            a.service.read(request, new CountingReader()).cancel(false);
+        }
+        cluster.settle();
+
+        assertThat(storedSubscriptions()).isBetween(1, 64);
+    }
+
+    @Test
+    void chargesTheMatchesOfASearchBetweenItsSteps() {
+        startCluster(1, 100, false);
+        await(a.publish(1, new byte[100_000]));
+        var reader = new CountingReader();
+
+        CompletableFuture<EventPage> result =
+                a.service.query(new EventQuery(LOG, Map.of(), false, 10), reader);
+        while (a.loop.step()) {
+            assertThat(reader.reservedBytes).isGreaterThanOrEqualTo(reader.acceptedBytes);
+        }
+
+        assertThat(ids(await(result))).containsExactly(1L);
+        assertThat(reader.reservedBytes).isBetween(100_000L, 101_000L);
+    }
+
+    private static final class CountingReader implements EventReader {
+        long acceptedBytes;
+        long reservedBytes;
+
+        @Override
+        public boolean accepts(LoggedEvent event) {
+            acceptedBytes += event.body().length;
+            return true;
+        }
+
+        @Override
+        public boolean tryReserve(long bytes) {
+            reservedBytes += bytes;
+            return true;
+        }
     }
 }
