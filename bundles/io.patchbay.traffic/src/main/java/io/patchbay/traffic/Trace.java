@@ -64,7 +64,7 @@ final class Trace {
     private long endNanos;
     private boolean isRunning = true;
 
-    private record Offered(TraceStep.Kind kind, Map<String, Object> row, Supplier<String> detail) {}
+    private record Offered(Map<String, Object> row, Supplier<String> detail) {}
 
     Trace(
             RealmTraffic realm,
@@ -84,7 +84,7 @@ final class Trace {
             return;
         }
         if (permits.get() > 0 && permits.decrementAndGet() >= 0) {
-            offered.add(new Offered(step.kind(), row(step), step.detail()));
+            offered.add(new Offered(row(step), detailOf(step)));
         } else {
             skipped.increment();
         }
@@ -175,7 +175,7 @@ final class Trace {
     /** Computes the details promptly, because they retain the grants of their time. */
     private void collect() {
         for (Offered step = offered.poll(); step != null; step = offered.poll()) {
-            putIfSet(step.row, "detail", Rows.abbreviate(detailOf(step), MAX_TEXT_LENGTH));
+            putIfSet(step.row, "detail", step.detail.get());
             buffer.addLast(step.row);
             sequence++;
             if (buffer.size() > MAX_BUFFERED_STEPS) {
@@ -187,12 +187,17 @@ final class Trace {
         }
     }
 
-    private String detailOf(Offered step) {
-        return switch (step.kind) {
-            case ALLOWED, DENIED ->
-                    realm.traceExplanations.tryCompute(step.detail).orElse(NOT_EXPLAINED);
-            default -> step.detail.get();
-        };
+    /** Defers only explanations. Other details are cut at once, because they can quote a client. */
+    private Supplier<String> detailOf(TraceStep step) {
+        Supplier<String> detail = step.detail();
+        if (step.kind() == TraceStep.Kind.ALLOWED || step.kind() == TraceStep.Kind.DENIED) {
+            return () ->
+                    Rows.abbreviate(
+                            realm.traceExplanations.tryCompute(detail).orElse(NOT_EXPLAINED),
+                            MAX_TEXT_LENGTH);
+        }
+        String text = Rows.abbreviate(detail.get(), MAX_TEXT_LENGTH);
+        return () -> text;
     }
 
     /**

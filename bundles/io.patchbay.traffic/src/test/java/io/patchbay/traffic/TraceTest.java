@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 class TraceTest {
     private static final long END = TimeUnit.SECONDS.toNanos(10);
@@ -135,5 +136,19 @@ class TraceTest {
         start("e", realm("other"), false, false);
         traces.stop(first, 0);
         start("f", realm, false, false);
+    }
+
+    @Test
+    void cutsTheTextOfAClientBeforeTheStepIsQueued() {
+        Trace trace = start("a", realm, false, true);
+        var reason = new AtomicReference<>("x".repeat(200_000));
+
+        realm.onStep(
+                new TraceStep(
+                        TraceStep.Kind.LEFT, step().request(), null, reason::get, Payload.EMPTY));
+        reason.set("read too late");
+
+        assertThat(trace.read(0).steps().getFirst())
+                .containsEntry("detail", "x".repeat(1024) + "...");
     }
 }
