@@ -236,6 +236,7 @@ final class McpSession {
                     }
                     List.copyOf(running.values()).forEach(RunningRequest::abort);
                     logOut();
+                    resources.clear();
                 });
     }
 
@@ -295,6 +296,9 @@ final class McpSession {
         }
         resources.detach();
         notifications.detach();
+        if (resources.hasSubscriptions() && context.sessions().exceedsUnchargedLimit()) {
+            context.sessions().close(this); // the client starts a new session and subscribes again
+        }
     }
 
     private void updateActivity() {

@@ -223,9 +223,15 @@ final class Resources {
     void detach() {
         for (Subscription subscription : subscriptions.values()) {
             subscription.charge(0);
+            subscription.setUncharged(subscription.ownBytes());
             subscription.latest = null;
         }
         wamp = null;
+    }
+
+    /** Discards the subscriptions, because the session has ended. */
+    void clear() {
+        List.copyOf(subscriptions.values()).forEach(Subscription::forget);
     }
 
     /** An unknown topic is charged too, so that it looks like a forbidden one. */
@@ -274,6 +280,7 @@ final class Resources {
         private @Nullable Payload latest;
         private boolean isLatestDropped;
         private long chargedBytes;
+        private long unchargedBytes;
 
         Subscription(Uri topic, String uri) {
             this.topic = topic;
@@ -387,12 +394,21 @@ final class Resources {
                 return false;
             }
             chargedBytes = bytes;
+            setUncharged(0);
             return true;
+        }
+
+        private void setUncharged(long bytes) {
+            if (bytes != unchargedBytes) {
+                context.sessions().addUncharged(bytes - unchargedBytes);
+                unchargedBytes = bytes;
+            }
         }
 
         private void forget() {
             subscriptions.remove(topic);
             notifications.forget(uri);
+            setUncharged(0);
             charge(0);
             latest = null;
         }

@@ -75,8 +75,12 @@ final class RunningRequest implements McpStreamableServerTransport {
         http.exchange().onAbort(() -> loop.execute(() -> continueWithoutClient(wamp, bytes)));
     }
 
-    /** In MCP, a disconnection is not a cancellation. The session now pays for the message. */
-    private void continueWithoutClient(LocalSession wamp, long bytes) {
+    /** In MCP, a disconnection is not a cancellation. The session now pays for the request. */
+    private void continueWithoutClient(LocalSession wamp, long messageBytes) {
+        long bytes =
+                messageBytes
+                        + DecodeBudget.sizeOf(http.headers())
+                        + DecodeBudget.sizeOf(http.query());
         if (wamp.reserveMemory(bytes)) {
             ended.thenRun(() -> wamp.releaseMemory(bytes));
         } else {

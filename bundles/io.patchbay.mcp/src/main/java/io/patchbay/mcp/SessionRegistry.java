@@ -10,10 +10,14 @@ import java.util.function.Supplier;
 
 /** The sessions of an endpoint on this node, limited in total and per user. Thread-safe. */
 final class SessionRegistry {
+    /** The limit for the subscriptions that no WAMP session pays for. */
+    private static final long MAX_UNCHARGED_BYTES = 4 << 20;
+
     private final McpSettings settings;
     private final McpMetrics metrics;
     private final Map<String, List<McpSession>> byOwner = new HashMap<>();
     private int count;
+    private long unchargedBytes;
     private boolean isClosed;
 
     SessionRegistry(McpSettings settings, McpMetrics metrics) {
@@ -64,6 +68,15 @@ final class SessionRegistry {
 
     private List<McpSession> sessionsOf(String owner) {
         return byOwner.getOrDefault(owner, List.of());
+    }
+
+    /** Counts the size of subscriptions between two logins. A negative size is subtracted. */
+    synchronized void addUncharged(long bytes) {
+        unchargedBytes += bytes;
+    }
+
+    synchronized boolean exceedsUnchargedLimit() {
+        return unchargedBytes > MAX_UNCHARGED_BYTES;
     }
 
     synchronized List<McpSession> all() {

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 
 class McpEndpointTest extends McpFixture {
@@ -254,5 +255,39 @@ class McpEndpointTest extends McpFixture {
         assertThatThrownBy(() -> settings(Map.of(key, value)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(key);
+    }
+
+    @Test
+    void limitsTheSubscriptionsThatSessionsKeepWithoutALogin() {
+        String prefix = "x".repeat(1000);
+        for (int i = 0; i < 100; i++) {
+            catalog.add(Kind.TOPIC, prefix + i);
+        }
+        var clients = new ArrayList<Client>();
+        for (int user = 0; user < 10; user++) {
+            Client client = connect("user" + user);
+            for (int i = 0; i < 100; i++) {
+                client.result("resources/subscribe", "{'uri':'wamp:shop:" + prefix + i + "'}");
+            }
+            realm.revoke(token("user" + user, 1));
+            client.useToken(token("user" + user, 2));
+            clients.add(client);
+        }
+        loop.runUntilIdle();
+
+        assertThat(clients.getLast().ping()).isEqualTo(404);
+        assertThat(clients.getFirst().ping()).isEqualTo(200);
+        assertThat(clients.getFirst().ping()).isEqualTo(200);
+    }
+
+    @Test
+    void chargesTheHeadersOfARequestThatOutlivesItsConnection() {
+        catalog.add(Kind.PROCEDURE, "add");
+        Client ann = connect("ann");
+        ann.headers.put("x-padding", "x".repeat(30_000));
+
+        ann.request("tools/call", "{'name':'add'}").disconnect();
+
+        assertThat(realm.sessions.getLast().reservedBytes).isGreaterThan(30_000);
     }
 }
