@@ -6,6 +6,8 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.remote.RouteRegistry;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,7 +32,16 @@ final class RouteAdvertiser {
     private final PeerChannel channel;
 
     /** The unsent changes, each with the sequence number of its first occurrence. */
-    private final SequencedMap<Change, Long> changes = new LinkedHashMap<>();
+    private final SequencedMap<Change, Unsent> changes = new LinkedHashMap<>();
+
+    /**
+     * The size of the entries that were withdrawn while an earlier change was unsent. No session
+     * pays for them, so nothing else limits their number. Guarded by {@link #changes}.
+     */
+    private long withdrawnBytes;
+
+    /** Whether changes were dropped, and the channel is closing. Guarded by {@link #changes}. */
+    private boolean hasOverflowed;
 
     /** The number of registry snapshots being sent. Confined to the event loop. */
     private int activeSnapshots;
@@ -49,6 +61,8 @@ final class RouteAdvertiser {
     /** The change that must be sent before SYNC_COMPLETE. Confined to the event loop. */
     private long barrierChange;
 
+    private record Unsent(long number, long withdrawnBytes) {}
+
     RouteAdvertiser(PeerChannel channel) {
         this.channel = channel;
         this.acknowledgements = new RouteAcknowledgements(channel);
@@ -61,12 +75,19 @@ final class RouteAdvertiser {
      */
     long add(Change change, int delta) {
         boolean isNewSubscription = delta > 0 && change.entry() instanceof Subscription;
+        boolean isWithdrawn = !change.entry().hasLocalSessions();
         boolean isFirst;
         long number;
         synchronized (changes) {
             isFirst = changes.isEmpty();
             number = acknowledgements.addChange(isNewSubscription);
-            changes.putIfAbsent(change, number);
+            if (hasOverflowed) {
+                return number;
+            }
+            Unsent earlier = changes.putIfAbsent(change, new Unsent(number, 0));
+            if (earlier != null && isWithdrawn) {
+                onWithdrawn(change, earlier);
+            }
         }
         if (isFirst) {
             channel.loop().execute(() -> channel.flow.whenDrained(this::sendChanges));
@@ -74,16 +95,35 @@ final class RouteAdvertiser {
         return number;
     }
 
+    private void onWithdrawn(Change change, Unsent earlier) {
+        long bytes = RouteRegistry.sizeOf(change.entry().uri());
+        changes.put(change, new Unsent(earlier.number, bytes));
+        withdrawnBytes += bytes - earlier.withdrawnBytes;
+        if (withdrawnBytes
+                > MemoryPolicy.REMOTE_ROUTES.of(channel.protocol.host.memory().limit())) {
+            hasOverflowed = true;
+            changes.clear();
+            channel.loop().execute(channel::closeSlowConsumer);
+        }
+    }
+
     private void sendChanges() {
         List<Change> batch;
         long sentUpTo;
         boolean hasMore;
         synchronized (changes) {
+            if (hasOverflowed) {
+                return; // a mark would cover the dropped changes
+            }
             batch = changes.keySet().stream().limit(BATCH_SIZE).toList();
-            batch.forEach(changes::remove);
+            for (Change change : batch) {
+                withdrawnBytes -= Objects.requireNonNull(changes.remove(change)).withdrawnBytes;
+            }
             hasMore = !changes.isEmpty();
             sentUpTo =
-                    hasMore ? changes.firstEntry().getValue() - 1 : acknowledgements.lastChange();
+                    hasMore
+                            ? changes.firstEntry().getValue().number - 1
+                            : acknowledgements.lastChange();
         }
         var routes = new ArrayList<RouteEntry>();
         for (int i = 0; i < batch.size(); i++) {

@@ -199,4 +199,20 @@ class RouteRecoveryTest {
             assertThat(budget.used()).isEqualTo(28);
         }
     }
+
+    @Test
+    void disconnectsStalledPeerWhenWithdrawnRoutesPileUp() {
+        sender.memory().setLimit(4 << 20);
+        receiver.channels().forEach(InMemoryChannel::freeze);
+        for (int i = 0; i < 1500; i++) {
+            TestClient passing = nodes.client(1);
+            passing.subscribe(i + "x".repeat(1000));
+            passing.disconnect();
+            nodes.settle();
+        }
+
+        assertThat(receiver.realm().dealer().registrations().find(Uri.of(URI + 0))).isNull();
+        nodes.disconnectAll();
+        assertThat(reconnect()).hasSize(ROUTES);
+    }
 }
