@@ -106,8 +106,10 @@ public final class EventHistory {
         if (body == null) {
             return null;
         }
-        long bytes =
+        long eventBytes =
                 (long) QUEUED_EVENT_BYTES + publication.topic.toString().length() + body.length;
+        // Each log copies the event into its write buffer.
+        long bytes = eventBytes * matching.size();
         if (!queuedEvents.tryReserve(bytes)) {
             return null;
         }
@@ -117,7 +119,7 @@ public final class EventHistory {
             queuedEvents.release(bytes);
         } else {
             stored.whenComplete((done, failure) -> queuedEvents.release(bytes));
-            pendingWrites.add(stored, body.length, publisher);
+            pendingWrites.add(stored, (long) body.length * matching.size(), publisher);
         }
         return stored;
     }

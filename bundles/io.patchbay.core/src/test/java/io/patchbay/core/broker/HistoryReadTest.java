@@ -542,4 +542,16 @@ class HistoryReadTest {
         assertThat(error(alice, "name", "billing", "after", position).error())
                 .isEqualTo(WampError.UNAVAILABLE);
     }
+
+    @Test
+    void chargesAQueuedEventOncePerMatchingRule() {
+        logs.configure(RULE.replace("]", ", {'uri': '" + TOPIC + "'}]"));
+        kit.nodes().forEach(node -> node.memory().setLimit(6 << 20));
+        String value = "x".repeat(600_000);
+        publish("com.example.other", Dict.EMPTY, value);
+
+        publisher.publish(TOPIC, Dict.of("acknowledge", true), Payload.of(value));
+
+        assertThat(publisher.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+    }
 }
