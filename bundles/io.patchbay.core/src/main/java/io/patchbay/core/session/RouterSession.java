@@ -139,7 +139,6 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Charges the session itself; {@link #close} releases it. */
     public void chargeSession() {
-
         long roleBytes = identity.roles().isEmpty() ? 0 : DecodeBudget.sizeOf(identity.roles());
         // A token lists all its roles, even if the session activates only one.
         Authentication verified = identity.authentication();
@@ -152,7 +151,6 @@ public final class RouterSession implements Session, FlowControlled {
                         SessionMemory.SESSION_BYTES
                                 + identity.authid().length()
                                 + identity.authextra().heapSize()
-                                + attributes.heapSize()
                                 + roleBytes);
     }
 
