@@ -2,6 +2,7 @@ package io.patchbay.eventlog;
 
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
@@ -75,7 +76,14 @@ final class LogStream implements AutoCloseable {
             PrivateFiles.createDirectories(directory);
             PrivateFiles.syncDirectory(log);
         }
-        this.journal = Journal.open(directory, segmentBytes(rule));
+        this.journal =
+                Journal.open(
+                        directory,
+                        segmentBytes(rule),
+                        new DataOwner(
+                                DataOwner.Kind.HISTORY,
+                                "",
+                                String.valueOf(directory.getFileName())));
         this.isSynced = rule.isDurable();
         try {
             recover();
@@ -96,7 +104,7 @@ final class LogStream implements AutoCloseable {
         }
         start = Math.max(id.base(), journal.start());
         isSealed = Files.exists(directory.resolve(SEALED + Keys.hex(end())));
-        if (!isSealed && journal.hadCorruptTail()) {
+        if (!isSealed && journal.isEndUncertain()) {
             markIncomplete(directory);
         }
         for (long segment : journal.segmentStarts().reversed()) {
@@ -203,7 +211,7 @@ final class LogStream implements AutoCloseable {
         closeEvictionReader();
         journal.skipTo(offset);
         journal.startSegment();
-        journal.deleteSegmentsBefore(offset);
+        journal.deleteBefore(offset);
         start = offset;
         head = null;
         isSealed = false;
@@ -297,7 +305,7 @@ final class LogStream implements AutoCloseable {
         if (isEmpty() && journal.start() < start) {
             journal.startSegment();
         }
-        journal.deleteSegmentsBefore(start);
+        journal.deleteBefore(start);
     }
 
     private void closeEvictionReader() throws IOException {

@@ -2,6 +2,7 @@ package io.patchbay.bridge.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
@@ -67,7 +68,7 @@ public final class DeadLetterQueue implements AutoCloseable {
             for (byte[] record = reader.next(); record != null; record = reader.next()) {
                 apply(JournalRecord.endingAt(reader.position(), record));
             }
-            countCorruption(reader.corruptBytes() + journal.truncatedBytes());
+            countCorruption(reader.corruptBytes());
         }
     }
 
@@ -82,7 +83,11 @@ public final class DeadLetterQueue implements AutoCloseable {
     }
 
     private Journal open() throws IOException {
-        return Journal.open(directory, Math.max(1, limitBytes / 8));
+        return Journal.open(
+                directory,
+                Math.max(1, limitBytes / 8),
+                new DataOwner(
+                        DataOwner.Kind.DEAD_LETTERS, "", String.valueOf(directory.getFileName())));
     }
 
     private void apply(JournalRecord entry) {
@@ -247,7 +252,7 @@ public final class DeadLetterQueue implements AutoCloseable {
     }
 
     private void deleteUnusedSegments() throws IOException {
-        journal.deleteSegmentsBefore(index.isEmpty() ? journal.end() : index.firstKey());
+        journal.deleteBefore(index.isEmpty() ? journal.end() : index.firstKey());
     }
 
     public synchronized int size() {

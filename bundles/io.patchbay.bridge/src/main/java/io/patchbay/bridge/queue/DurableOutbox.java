@@ -1,6 +1,7 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.log.LogThrottle;
@@ -69,7 +70,12 @@ public final class DurableOutbox implements Outbox {
             throws IOException {
         this.directory = directory;
         this.stats = stats;
-        this.journal = Journal.open(directory, segmentBytes);
+        this.journal =
+                Journal.open(
+                        directory,
+                        segmentBytes,
+                        new DataOwner(
+                                DataOwner.Kind.QUEUE, "", String.valueOf(directory.getFileName())));
         this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal);
         this.inFlight = new InFlightEntries(checkpoint.position());
         this.encoder = new QueuedEventCodec(formats);
@@ -79,7 +85,7 @@ public final class DurableOutbox implements Outbox {
         this.countedEnd = journal.end();
         this.reader = new JournalReader(journal, checkpoint.position());
         stats.recovered.add(size);
-        long missingBytes = journal.truncatedBytes() + checkpoint.missingBytes();
+        long missingBytes = checkpoint.missingBytes();
         if (missingBytes > 0) {
             stats.corruptBytes.add(missingBytes);
             LOG.warn(
@@ -155,7 +161,7 @@ public final class DurableOutbox implements Outbox {
         if (checkpoint.position() == journal.end() && journal.isLowOnSpace()) {
             journal.startSegment();
             reader.close(); // an open file keeps its space
-            journal.deleteSegmentsBefore(journal.end());
+            journal.deleteBefore(journal.end());
         }
     }
 
@@ -241,7 +247,7 @@ public final class DurableOutbox implements Outbox {
     public synchronized void checkpoint() throws IOException {
         if (checkpoint.position() != inFlight.head()) {
             checkpoint.write(inFlight.head());
-            journal.deleteSegmentsBefore(inFlight.head());
+            journal.deleteBefore(inFlight.head());
             onChange.run();
         }
     }

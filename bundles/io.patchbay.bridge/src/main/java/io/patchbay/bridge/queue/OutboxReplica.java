@@ -1,5 +1,6 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
@@ -40,9 +41,17 @@ public final class OutboxReplica implements AutoCloseable {
     }
 
     OutboxReplica(Path directory, long journalId, long segmentBytes) throws IOException {
-        this.journal = Journal.open(directory, segmentBytes);
+        this.journal =
+                Journal.open(
+                        directory,
+                        segmentBytes,
+                        new DataOwner(
+                                DataOwner.Kind.QUEUE_COPY,
+                                "",
+                                String.valueOf(directory.getFileName())));
         this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal, journalId);
-        skipTo(checkpoint.position());
+        journal.deleteBefore(checkpoint.position());
+        nextPosition = journal.end();
     }
 
     private void skipTo(long position) throws IOException {
@@ -69,9 +78,9 @@ public final class OutboxReplica implements AutoCloseable {
     /** Acknowledges all events before the position. */
     public void acknowledge(long position) throws IOException {
         if (position > checkpoint.position()) {
-            skipTo(position);
             checkpoint.write(position);
-            journal.deleteSegmentsBefore(position);
+            journal.deleteBefore(position);
+            nextPosition = Math.max(nextPosition, position);
         }
     }
 

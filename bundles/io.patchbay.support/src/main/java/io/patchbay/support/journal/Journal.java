@@ -9,6 +9,8 @@ import io.patchbay.support.io.PrivateFiles;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,7 +19,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -26,8 +30,10 @@ import java.util.zip.CRC32C;
  * byte position. One thread writes; each reading thread uses its own {@link JournalReader}.
  *
  * <p>A record consists of a CRC32C checksum, its length, the low 32 bits of its position, and its
- * content. A partial write at the end is truncated on open. Corrupt bytes elsewhere are skipped and
- * counted.
+ * content. A mark in a separate file records which positions are committed. Invalid bytes after it
+ * are an interrupted write, and are truncated on open. Those before it are a <em>hole</em>, which
+ * goes to {@link DamageReports} and which readers skip until it is {@linkplain #repair repaired}.
+ * Holes are found on open, by readers and by {@link #verify}.
  */
 public final class Journal implements AutoCloseable {
     public static final int HEADER_BYTES = 12;
@@ -36,10 +42,20 @@ public final class Journal implements AutoCloseable {
 
     private static final int MIN_RECLAIM_BYTES = 64 << 10;
     private static final int MAX_IDLE_BUFFER_BYTES = 16 << 10;
+    private static final int VERIFY_BYTES = 64 << 10;
     private static final String SUFFIX = ".log";
     private static final Pattern SEGMENT_NAME = Pattern.compile("[0-7][0-9a-f]{15}\\.log");
 
     private final Path folder;
+    private final DataOwner owner;
+    private final CommitMark mark;
+    private final RangeSet holes = new RangeSet();
+
+    /** The reported holes that were not repaired, including those that have been deleted since. */
+    private final RangeSet damage = new RangeSet();
+
+    private final AtomicLong holesFound = new AtomicLong();
+
     private long segmentBytes;
 
     /** The segment files by start position. */
@@ -49,35 +65,92 @@ public final class Journal implements AutoCloseable {
     private ByteSink batch = new ByteSink();
     private FileChannel activeSegment;
     private long activeSegmentStart;
+    private volatile long start;
     private volatile long end;
     private volatile boolean isUnwritable;
-    private long truncatedBytes;
-    private boolean hadCorruptTail;
+    private volatile boolean isActiveSegmentDamaged;
+    private boolean isEndUncertain;
+
+    /**
+     * Whether the start has moved past positions that were never written, since the last commit.
+     */
+    private boolean hasSkippedAhead;
 
     /**
      * Opens or creates a journal. Files that are not named like segments are ignored.
      *
      * @param segmentBytes the size at which a new segment is started
      */
-    public static Journal open(Path directory, long segmentBytes) throws IOException {
-        Files.createDirectories(directory);
-        return new Journal(directory, segmentBytes);
+    public static Journal open(Path directory, long segmentBytes, DataOwner owner)
+            throws IOException {
+        return open(directory, directory.resolve("committed"), segmentBytes, owner);
     }
 
-    private Journal(Path directory, long segmentBytes) throws IOException {
+    /** Opens a journal whose mark is elsewhere, so that it survives the loss of the directory. */
+    public static Journal open(Path directory, Path markFile, long segmentBytes, DataOwner owner)
+            throws IOException {
+        Files.createDirectories(directory);
+        var mark = new CommitMark(markFile);
+        try {
+            return new Journal(directory, mark, segmentBytes, owner);
+        } catch (IOException | RuntimeException e) {
+            mark.close();
+            throw e;
+        }
+    }
+
+    private Journal(Path directory, CommitMark mark, long segmentBytes, DataOwner owner)
+            throws IOException {
         this.folder = directory;
+        this.mark = mark;
         this.segmentBytes = segmentBytes;
+        this.owner = owner;
         try (Stream<Path> paths = Files.list(directory)) {
             paths.filter(file -> SEGMENT_NAME.matcher(file.getFileName().toString()).matches())
                     .forEach(file -> segments.put(parseStartPosition(file), file));
         }
-        if (segments.isEmpty()) {
-            activeSegment = createSegment(0);
-        } else {
-            activeSegmentStart = segments.lastKey();
-            activeSegment = FileChannel.open(segments.get(activeSegmentStart), READ, WRITE);
-            truncateTornTail();
+        Range committed = readMark();
+        start = committed.start();
+        if (segments.floorKey(start) == null) {
+            createSegment(start).close();
         }
+        activeSegmentStart = segments.lastKey();
+        activeSegment = FileChannel.open(segments.lastEntry().getValue(), READ, WRITE);
+        try {
+            recoverEnd(committed.end());
+            findShortSegments();
+            if (end > committed.end()) {
+                activeSegment.force(false); // the crash may have preceded the sync
+                writeMark(false);
+            }
+        } catch (IOException | RuntimeException e) {
+            activeSegment.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Returns the committed positions. The mark precedes the first segment, so its absence is
+     * damage.
+     */
+    private Range readMark() throws IOException {
+        Range committed = mark.read();
+        if (committed != null) {
+            return committed;
+        }
+        if (segments.isEmpty()) {
+            committed = new Range(0, 0);
+        } else {
+            committed = new Range(segments.firstKey(), segments.lastKey());
+            isEndUncertain = true;
+            DamageReports.report(
+                    owner,
+                    folder.resolve("committed"),
+                    0,
+                    "the commit mark is corrupt or missing, so the newest records may be lost");
+        }
+        mark.create(committed);
+        return committed;
     }
 
     private static long parseStartPosition(Path file) {
@@ -85,18 +158,144 @@ public final class Journal implements AutoCloseable {
         return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()), 16);
     }
 
-    private void truncateTornTail() throws IOException {
-        end = activeSegmentStart + activeSegment.size();
-        long validEnd = activeSegmentStart;
-        try (var reader = new JournalReader(this, activeSegmentStart)) {
+    /** Keeps the valid records after the mark, which can be out of date, and truncates the rest. */
+    private void recoverEnd(long committedEnd) throws IOException {
+        long validEnd = Math.max(committedEnd, activeSegmentStart);
+        end = Math.max(validEnd, activeSegmentStart + activeSegment.size());
+        try (var reader = JournalReader.forRecovery(this, validEnd)) {
             while (reader.next() != null) {
                 validEnd = reader.position();
             }
         }
-        hadCorruptTail = !isPartialRecord(validEnd);
+        isEndUncertain |= !isPartialRecord(validEnd);
         activeSegment.truncate(validEnd - activeSegmentStart);
-        truncatedBytes = end - validEnd;
         end = validEnd;
+    }
+
+    /** Finds the holes of truncated and missing files. */
+    private void findShortSegments() throws IOException {
+        for (Map.Entry<Long, Path> segment : segments.entrySet()) {
+            long segmentEnd = segmentEnd(segment.getKey());
+            if (segment.getKey() + Files.size(segment.getValue()) < segmentEnd) {
+                verify(segment.getKey(), segmentEnd);
+            }
+        }
+    }
+
+    /**
+     * Reads records to find holes. Any thread may call it.
+     *
+     * @param from the start of a record or segment, or a position before {@link #start}
+     * @return the position at which to continue, which is {@code to} or later unless the journal
+     *     ends
+     */
+    public long verify(long from, long to) throws IOException {
+        try (var reader =
+                new JournalReader(
+                        this,
+                        from,
+                        Math.clamp(Math.min(to, end) - from, HEADER_BYTES, VERIFY_BYTES))) {
+            boolean hasNext = true;
+            while (hasNext && reader.position() < to) {
+                hasNext = reader.next() != null;
+            }
+            return reader.position();
+        }
+    }
+
+    /** Turns whole records into a hole, and reports it. Any thread may call it. */
+    public void markDamaged(long from, long to) {
+        long first = Math.max(from, start);
+        if (holes.add(first, to) == 0) {
+            return;
+        }
+        holesFound.incrementAndGet();
+        if (to > segments.lastKey()) {
+            isActiveSegmentDamaged = true;
+        }
+        long bytes = damage.add(first, to);
+        DamageReports.report(
+                owner,
+                folder,
+                bytes,
+                damage.bytes() + " bytes of committed records are corrupt or missing");
+    }
+
+    /** Returns the known holes in ascending order. Each begins and ends at a record boundary. */
+    public List<Range> holes() {
+        return holes.toList();
+    }
+
+    /** Returns the first known hole that ends after a position, or {@code null}. */
+    public @Nullable Range holeAfter(long position) {
+        return holes.firstAfter(position);
+    }
+
+    /** Returns a number that increases whenever a hole is found or left. */
+    public long holesFound() {
+        return holesFound.get();
+    }
+
+    /**
+     * Fills holes durably with the records of another copy, and ignores the records that are not
+     * missing. Requires the writing thread.
+     *
+     * @return the records that were written
+     */
+    public List<JournalRecord> repair(List<JournalRecord> records) throws IOException {
+        List<JournalRecord> missing = records.stream().filter(this::isMissing).toList();
+        var bySegment =
+                missing.stream()
+                        .collect(Collectors.groupingBy(record -> segmentAt(record.position())));
+        for (var segment : bySegment.entrySet()) {
+            overwrite(segment.getKey(), segment.getValue());
+        }
+        long repairedBytes = 0;
+        for (JournalRecord record : missing) {
+            holes.remove(record.position(), record.end());
+            repairedBytes += damage.remove(record.position(), record.end());
+        }
+        if (repairedBytes > 0) {
+            DamageReports.countRepair(owner, repairedBytes);
+            if (damage.bytes() == 0) {
+                DamageReports.resolve(folder);
+            }
+        }
+        return missing;
+    }
+
+    private boolean isMissing(JournalRecord record) {
+        Range hole = holeAfter(record.position());
+        return hole != null
+                && hole.start() < record.end()
+                && record.position() >= start
+                && record.end() <= segmentEnd(segmentAt(record.position()).getKey());
+    }
+
+    private void overwrite(Map.Entry<Long, Path> segment, List<JournalRecord> records)
+            throws IOException {
+        var encoded = new ByteSink();
+        try (var file = FileChannel.open(segment.getValue(), CREATE, WRITE)) {
+            for (JournalRecord record : records) {
+                encoded.reset();
+                encode(encoded, record.position(), record.bytes(), record.bytes().length);
+                write(file, encoded, record.position() - segment.getKey());
+            }
+            file.force(false);
+        }
+        PrivateFiles.syncDirectory(folder);
+    }
+
+    private static void write(FileChannel file, ByteSink source, long offset) throws IOException {
+        var bytes = ByteBuffer.wrap(source.array(), 0, source.length());
+        while (bytes.hasRemaining()) {
+            file.write(bytes, offset + bytes.position());
+        }
+    }
+
+    /** Synchronized, because the thread that deletes need not be the one that appends. */
+    private synchronized void writeMark(boolean isSynced) throws IOException {
+        mark.write(new Range(start, end), isSynced);
     }
 
     /** Returns whether the bytes from the position on are what an interrupted write leaves. */
@@ -110,12 +309,12 @@ public final class Journal implements AutoCloseable {
                 && position + HEADER_BYTES + header.getInt(4) > end;
     }
 
-    private FileChannel createSegment(long start) throws IOException {
-        Path file = folder.resolve(String.format("%016x", start) + SUFFIX);
+    private FileChannel createSegment(long position) throws IOException {
+        Path file = folder.resolve(String.format("%016x", position) + SUFFIX);
         FileChannel created = FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
         PrivateFiles.syncDirectory(folder);
-        segments.put(start, file);
-        activeSegmentStart = start;
+        segments.put(position, file);
+        activeSegmentStart = position;
         return created;
     }
 
@@ -129,15 +328,19 @@ public final class Journal implements AutoCloseable {
             throw new IllegalArgumentException("the record exceeds " + MAX_RECORD_BYTES + " bytes");
         }
         long position = end + batch.length();
-        int offset = batch.length();
-        batch.putInt(0);
-        batch.putInt(length);
-        batch.putInt((int) position);
-        batch.put(record, 0, length);
-        checksum.reset();
-        checksum.update(batch.array(), offset + 4, HEADER_BYTES - 4 + length);
-        ByteArrayAccess.putInt(batch.array(), offset, (int) checksum.getValue());
+        encode(batch, position, record, length);
         return position;
+    }
+
+    private void encode(ByteSink sink, long position, byte[] record, int length) {
+        int offset = sink.length();
+        sink.putInt(0);
+        sink.putInt(length);
+        sink.putInt((int) position);
+        sink.put(record, 0, length);
+        checksum.reset();
+        checksum.update(sink.array(), offset + 4, HEADER_BYTES - 4 + length);
+        ByteArrayAccess.putInt(sink.array(), offset, (int) checksum.getValue());
     }
 
     /**
@@ -162,26 +365,37 @@ public final class Journal implements AutoCloseable {
             return;
         }
         try {
-            if (end - activeSegmentStart >= segmentBytes) {
+            if (hasSkippedAhead) {
+                writeMark(
+                        true); // or the skipped positions would count as lost after a machine crash
+                hasSkippedAhead = false;
+            }
+            if (needsNewSegment(isSynced)) {
                 startSegment();
             }
-            var bytes = ByteBuffer.wrap(batch.array(), 0, batch.length());
-            while (bytes.hasRemaining()) {
-                activeSegment.write(bytes, end - activeSegmentStart + bytes.position());
-            }
+            write(activeSegment, batch, end - activeSegmentStart);
             if (isSynced) {
                 activeSegment.force(false);
             }
+            end = end + batch.length();
+            batch.reset();
+            writeMark(false);
         } catch (IOException | RuntimeException e) {
             isUnwritable = true;
             throw e;
         }
-        end = end + batch.length();
-        batch.reset();
+    }
+
+    /** A deleted file still accepts writes. Next to a sync, looking for it costs little. */
+    private boolean needsNewSegment(boolean isSynced) {
+        return end - activeSegmentStart >= segmentBytes
+                || isActiveSegmentDamaged
+                || (isSynced && !Files.exists(segments.lastEntry().getValue()));
     }
 
     /** Starts a new segment, so that the active one can be deleted. Requires the writing thread. */
     public void startSegment() throws IOException {
+        isActiveSegmentDamaged = false;
         FileChannel full = activeSegment;
         activeSegment = createSegment(end);
         full.close();
@@ -198,22 +412,22 @@ public final class Journal implements AutoCloseable {
         return batch.length();
     }
 
-    /** Returns the number of invalid bytes that were removed from the end on open. */
-    public long truncatedBytes() {
-        return truncatedBytes;
-    }
-
     /**
-     * Commits, then advances the end to the given position, leaving a gap. Never moves backwards.
+     * Commits, and continues at a later position. This leaves a hole, which is not reported because
+     * this disk has not caused it. Never moves backwards.
      */
     public void skipTo(long position) throws IOException {
         commit();
-        end = Math.max(end, position);
+        if (position > end) {
+            holes.add(end, position);
+            holesFound.incrementAndGet();
+            end = position;
+        }
     }
 
-    /** Returns whether the bytes removed on open may have held committed records. */
-    public boolean hadCorruptTail() {
-        return hadCorruptTail;
+    /** Returns whether, on open, committed records may have followed the end. */
+    public boolean isEndUncertain() {
+        return isEndUncertain;
     }
 
     /** Sets the size at which a new segment is started. Requires the writing thread. */
@@ -226,9 +440,9 @@ public final class Journal implements AutoCloseable {
         return List.copyOf(segments.keySet());
     }
 
-    /** Returns the start position of the oldest segment. */
+    /** Returns the position of the oldest record that is not deleted. */
     public long start() {
-        return segments.firstKey();
+        return start;
     }
 
     /** Returns the position after the last committed record. */
@@ -236,13 +450,36 @@ public final class Journal implements AutoCloseable {
         return end;
     }
 
-    /** Deletes the inactive segments that end at or before the position. */
-    public void deleteSegmentsBefore(long position) throws IOException {
-        // The segment that contains the position is the last one that starts at or before it.
-        Long current = segments.floorKey(position);
-        while (current != null && segments.firstKey() < current) {
-            Files.deleteIfExists(segments.pollFirstEntry().getValue());
+    /**
+     * Deletes the records before a record boundary, and frees the inactive segments that hold no
+     * others. The records of a remaining segment can return after a machine crash. A position after
+     * the end becomes the new end, and requires the writing thread.
+     */
+    public void deleteBefore(long position) throws IOException {
+        if (position > end) {
+            commit();
+            hasSkippedAhead = true;
         }
+        if (position > start) {
+            start = position;
+            if (position > end) {
+                end = position;
+            }
+            holes.remove(0, position);
+            writeMark(false);
+        }
+        if (hasSegmentBefore(start)) {
+            writeMark(true); // or the files would count as lost after a machine crash
+            while (hasSegmentBefore(start)) {
+                Files.deleteIfExists(segments.pollFirstEntry().getValue());
+            }
+        }
+    }
+
+    /** Returns whether {@link #deleteBefore} would free a segment. */
+    public boolean hasSegmentBefore(long position) {
+        Long second = segments.higherKey(segments.firstKey());
+        return second != null && second <= position;
     }
 
     /** Returns the start position and path of the segment that contains the position. */
@@ -252,14 +489,17 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Returns the end position of the segment with the given start position. */
-    long segmentEnd(long start) {
-        Long next = segments.higherKey(start);
-        return next == null ? end : next;
+    long segmentEnd(long segmentStart) {
+        long committed = end; // first, because a later end may belong to a new segment
+        Long next = segments.higherKey(segmentStart);
+        return next == null ? committed : next;
     }
 
     @Override
     public void close() throws IOException {
         isUnwritable = true;
-        activeSegment.close();
+        try (mark) {
+            activeSegment.close();
+        }
     }
 }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -36,6 +37,7 @@ public final class JournalReader implements AutoCloseable {
     private int limit;
     private long position;
     private long corruptBytes;
+    private boolean marksDamage = true;
 
     public JournalReader(Journal journal, long position) {
         this(journal, position, BUFFER_BYTES);
@@ -50,6 +52,15 @@ public final class JournalReader implements AutoCloseable {
         this.position = position;
     }
 
+    /** Returns a reader for bytes that may never have been committed, and are then no damage. */
+    static JournalReader forRecovery(Journal journal, long position) {
+        var reader =
+                new JournalReader(
+                        journal, position, Math.clamp(journal.end() - position, 1, BUFFER_BYTES));
+        reader.marksDamage = false;
+        return reader;
+    }
+
     /** Returns the position of the next unread byte. */
     public long position() {
         return position;
@@ -60,12 +71,12 @@ public final class JournalReader implements AutoCloseable {
         skipTo(Math.max(position, target));
     }
 
-    /** Returns the number of corrupt bytes skipped. */
+    /** Returns the number of bytes in the holes that were skipped. */
     public long corruptBytes() {
         return corruptBytes;
     }
 
-    /** Returns the next record, or {@code null} at the current end of the journal. */
+    /** Returns the next record, or {@code null} at the current end. Marks and skips holes. */
     public byte @Nullable [] next() throws IOException {
         return next(true);
     }
@@ -81,19 +92,24 @@ public final class JournalReader implements AutoCloseable {
     private byte @Nullable [] next(boolean skipsCorruptBytes) throws IOException {
         while (true) {
             seek(journal.start());
+            if (position >= journal.end()) {
+                return null;
+            }
             long start = openSegment();
             if (position < start) {
                 continue; // earlier segments were deleted concurrently
             }
             long end = journal.segmentEnd(start);
-            if (position >= end) {
-                if (position >= journal.end()) {
-                    return null;
+            Range hole = journal.holeAfter(position);
+            boolean isInHole = hole != null && hole.start() <= position;
+            int length = isInHole ? 0 : validRecordLength(end);
+            if (length == 0 && !isInHole) {
+                close(); // the buffer or the file may predate a repair
+                if (openSegment() != start) {
+                    continue;
                 }
-                skipTo(end);
-                continue;
+                length = validRecordLength(end);
             }
-            int length = validRecordLength(end);
             if (length > 0) {
                 int from = offset + Journal.HEADER_BYTES;
                 byte[] record = Arrays.copyOfRange(buffer, from, from + length);
@@ -103,10 +119,25 @@ public final class JournalReader implements AutoCloseable {
             if (!skipsCorruptBytes) {
                 return null;
             }
+            long from = position;
+            if (hole != null && isInHole) {
+                skipTo(hole.end());
+            } else {
+                skipDamage(hole == null ? end : Math.min(end, hole.start()));
+            }
+            corruptBytes += Math.max(0, position - Math.max(from, journal.start()));
+        }
+    }
+
+    /** Moves to the next valid record before a position, or else to that position. */
+    private void skipDamage(long end) throws IOException {
+        long from = position;
+        while (position < end && validRecordLength(end) == 0) {
             // Without a complete header, the segment ends here or its file is truncated.
-            long skipped = fill(Journal.HEADER_BYTES) ? 1 : end - position;
-            corruptBytes += skipped;
-            skipTo(position + skipped);
+            skipTo(fill(Journal.HEADER_BYTES) ? position + 1 : end);
+        }
+        if (marksDamage) {
+            journal.markDamaged(from, position);
         }
     }
 
@@ -139,7 +170,11 @@ public final class JournalReader implements AutoCloseable {
         Map.Entry<Long, Path> file = journal.segmentAt(position);
         if (channel == null || segmentStart != file.getKey()) {
             close();
-            channel = FileChannel.open(file.getValue(), StandardOpenOption.READ);
+            try {
+                channel = FileChannel.open(file.getValue(), StandardOpenOption.READ);
+            } catch (NoSuchFileException e) {
+                channel = null; // reads like an empty file
+            }
             segmentStart = file.getKey();
             offset = 0;
             limit = 0;

@@ -4,19 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.support.health.NodeHealth;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
 class JournalTest {
     private static final long SEGMENT_BYTES = 1 << 20;
+
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
 
     @TempDir Path directory;
 
@@ -40,19 +47,19 @@ class JournalTest {
 
     private Path onlyFile() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.findFirst().orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
         }
     }
 
     @Test
     void readsRecordsInOrderAfterRestart() throws IOException {
-        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES, OWNER)) {
             add(journal, "one", "two");
             add(journal, "three");
 
             assertThat(records(journal)).containsExactly("one", "two", "three");
         }
-        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES, OWNER)) {
             add(journal, "four");
 
             assertThat(records(journal)).containsExactly("one", "two", "three", "four");
@@ -61,7 +68,7 @@ class JournalTest {
 
     @Test
     void tailsJournalAcrossSegments() throws IOException {
-        try (Journal journal = Journal.open(directory, 100);
+        try (Journal journal = Journal.open(directory, 100, OWNER);
                 var reader = new JournalReader(journal, 0)) {
             for (int i = 0; i < 200; i++) {
                 add(journal, "record " + i);
@@ -74,12 +81,12 @@ class JournalTest {
 
     @Test
     void deletesUnusedSegments() throws IOException {
-        try (Journal journal = Journal.open(directory, 100)) {
+        try (Journal journal = Journal.open(directory, 100, OWNER)) {
             for (int i = 0; i < 100; i++) {
                 add(journal, "record " + i);
             }
 
-            journal.deleteSegmentsBefore(journal.end());
+            journal.deleteBefore(journal.end());
 
             assertThat(directory).isDirectoryContaining("glob:**.log");
             assertThat(records(journal).size()).isLessThan(10);
@@ -90,16 +97,19 @@ class JournalTest {
     @Test
     void truncatesPartiallyWrittenRecord() throws IOException {
         long validEnd;
-        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
+        byte[] mark;
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES, OWNER)) {
             add(journal, "one", "two");
             validEnd = journal.end();
+            mark = Files.readAllBytes(directory.resolve("committed"));
             add(journal, "half-written");
         }
         byte[] content = Files.readAllBytes(onlyFile());
         for (int length = (int) validEnd; length < content.length; length++) {
-            Files.write(onlyFile(), java.util.Arrays.copyOf(content, length));
+            Files.write(onlyFile(), Arrays.copyOf(content, length));
+            Files.write(directory.resolve("committed"), mark);
 
-            try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
+            try (Journal journal = Journal.open(directory, SEGMENT_BYTES, OWNER)) {
                 assertThat(journal.end()).isEqualTo(validEnd);
                 add(journal, "three");
                 assertThat(records(journal)).containsExactly("one", "two", "three");
@@ -107,10 +117,91 @@ class JournalTest {
         }
     }
 
+    enum Fault {
+        DELETE,
+        EMPTY,
+        TRUNCATE,
+        FLIP_FIRST_BYTE,
+        FLIP_LAST_BYTE;
+
+        void apply(Path file) throws IOException {
+            byte[] bytes = Files.readAllBytes(file);
+            switch (this) {
+                case DELETE -> Files.delete(file);
+                case EMPTY -> Files.write(file, new byte[0]);
+                case TRUNCATE -> Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
+                case FLIP_FIRST_BYTE, FLIP_LAST_BYTE -> {
+                    bytes[this == FLIP_FIRST_BYTE ? 0 : bytes.length - 1] ^= 1;
+                    Files.write(file, bytes);
+                }
+            }
+        }
+    }
+
+    private static boolean hasProblem(DataOwner owner) {
+        return NodeHealth.problems().stream()
+                .anyMatch(problem -> problem.subject().equals(owner.subject()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void reportsAndRepairsDamageToAnySegment(Fault fault) throws IOException {
+        for (int segment = 0; segment < 3; segment++) {
+            damageAndRepair(fault, segment, true);
+            damageAndRepair(fault, segment, false);
+        }
+    }
+
+    private void damageAndRepair(Fault fault, int segment, boolean isReopened) throws IOException {
+        var owner = new DataOwner(DataOwner.Kind.QUEUE, "shop", fault + "-" + segment + isReopened);
+        Path folder = directory.resolve(owner.name());
+        var copy = new ArrayList<JournalRecord>();
+        Journal written = Journal.open(folder, 100, owner);
+        for (int i = 10; i < 24; i++) {
+            copy.add(new JournalRecord(written.end(), ("record " + i).getBytes(UTF_8)));
+            add(written, "record " + i);
+        }
+        List<String> expected = records(written);
+        fault.apply(folder.resolve("%016x.log".formatted(written.segmentStarts().get(segment))));
+
+        try (written;
+                Journal journal = isReopened ? Journal.open(folder, 100, owner) : written) {
+            assertThat(journal.end()).isEqualTo(copy.getLast().end());
+            add(journal, "later");
+            expected.add("later");
+            int lost = expected.size() - records(journal).size();
+            assertThat(hasProblem(owner)).isTrue();
+
+            assertThat(journal.repair(copy)).isNotEmpty().hasSize(lost);
+            assertThat(journal.holes()).isEmpty();
+        }
+        try (Journal journal = Journal.open(folder, 100, owner)) {
+            assertThat(records(journal)).isEqualTo(expected);
+            assertThat(hasProblem(owner)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keepsRecordsAndReportsDamagedMark(Fault fault) throws IOException {
+        var owner = new DataOwner(DataOwner.Kind.QUEUE, "shop", "mark-" + fault);
+        try (Journal journal = Journal.open(directory, 1, owner)) {
+            add(journal, "one");
+            add(journal, "two");
+        }
+        fault.apply(directory.resolve("committed"));
+
+        try (Journal journal = Journal.open(directory, 1, owner)) {
+            assertThat(records(journal)).containsExactly("one", "two");
+            assertThat(journal.isEndUncertain()).isTrue();
+            assertThat(hasProblem(owner)).isTrue();
+        }
+    }
+
     @Test
     void skipsOnlyCorruptRecord() throws IOException {
         long start;
-        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES, OWNER)) {
             add(journal, "one");
             start = journal.end();
             add(journal, "two", "three");
@@ -120,7 +211,7 @@ class JournalTest {
             file.write(77);
         }
 
-        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES, OWNER)) {
             assertThat(records(journal)).containsExactly("one", "three");
         }
     }
