@@ -5,8 +5,17 @@ import java.util.List;
 /**
  * Consecutive records of a stream, which one node sends to another.
  *
+ * @param start the offset before which the sender has evicted the stream
  * @param offset the offset of the first record. If the receiver's copy ends before it, the sender
- *     no longer has the events between
+ *     lacks the events between
  * @param isSealed whether the stream ends after these records
+ * @param evictedTopics the sender's {@link EvictedTopics}, or empty if the receiver has its own
  */
-record Chunk(StreamId stream, long offset, boolean isSealed, List<byte[]> records) {}
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Chunk(
+        StreamId stream,
+        long start,
+        long offset,
+        boolean isSealed,
+        List<byte[]> records,
+        byte[] evictedTopics) {}

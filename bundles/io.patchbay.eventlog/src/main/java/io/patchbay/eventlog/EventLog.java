@@ -53,7 +53,7 @@ final class EventLog {
     /** Whether events are lost that no stream reports yet. */
     private boolean hasLostEvents;
 
-    private record Open(LogReplication replication, LogReaders readers) {}
+    private record Open(LogFetcher fetcher, LogReplication replication, LogReaders readers) {}
 
     /** An operation on the files. */
     private interface Operation {
@@ -75,7 +75,7 @@ final class EventLog {
         this.key = Keys.ofLog(id);
         this.rule = rule;
         this.context = context;
-        this.storage = new LogStorage(key, rule, context);
+        this.storage = new LogStorage(key, id, rule, context);
         this.nextLossReportNanos = context.loop().nanoTime();
         open();
     }
@@ -91,10 +91,13 @@ final class EventLog {
             }
             storage.beginWriting(hasLostEvents);
             hasLostEvents = false;
+            var fetcher = new LogFetcher(storage, context);
+            context.progress().set(id, fetcher.unmetCondition());
             open =
                     new Open(
+                            fetcher,
                             new LogReplication(id, storage, context, counters),
-                            new LogReaders(storage, context.nodes(), counters));
+                            new LogReaders(storage, context.nodes(), fetcher, counters));
             error = null;
             if (context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject())) {
                 LOG.info("The history of {} in realm {} works again", id.uri(), id.realm());
@@ -105,6 +108,11 @@ final class EventLog {
     }
 
     private String subject() {
+        return subjectOf(id);
+    }
+
+    /** Returns the subject of the problems of a log. */
+    static String subjectOf(LogId id) {
         return id.realm() + " " + id.match().wireName() + " " + id.uri();
     }
 
@@ -225,13 +233,14 @@ final class EventLog {
     }
 
     void onRecords(Peer peer, ReplicationMessage.Records records) {
-        attempt(parts -> parts.replication.onRecords(peer, records));
+        attempt(parts -> parts.fetcher.onRecords(peer, records));
     }
 
     void onPeersChanged() {
         attempt(
                 parts -> {
                     storage.followNodeName();
+                    parts.fetcher.onPeersChanged();
                     parts.replication.onPeersChanged();
                 });
     }
@@ -239,7 +248,7 @@ final class EventLog {
     /** Opens the files again some time after a failure. */
     void retryIfDue() {
         if (isFailed() && context.loop().nanoTime() - failedAtNanos >= REOPEN_DELAY_NANOS) {
-            storage = new LogStorage(key, rule, context);
+            storage = new LogStorage(key, id, rule, context);
             open();
         }
     }
@@ -262,16 +271,34 @@ final class EventLog {
             uncommitted = new ArrayList<>();
         }
         reportLossIfDue();
-        boolean isSynced = parts.replication.isSynced();
-        if (isSynced) { // another node may have later streams of a removed node
-            storage.abandonRemovedNodes();
+        parts.fetcher.run();
+        boolean isSynced = parts.fetcher.isSynced();
+        if (isSynced) {
+            storage.abandonMissingEvents();
         }
         parts.replication.run();
         // Eviction comes last, so that waiting readers and nodes get even a burst that exceeds it.
         boolean hasMoreReads = parts.readers.run(isSynced);
         boolean hasMoreEvictions = storage.evict();
         boolean hasMoreSearches = isSynced && !hasMoreEvictions && stepSearch();
-        return hasMoreReads || hasMoreEvictions || hasMoreSearches;
+        boolean isIndexing = storage.index();
+        context.indexMemory().enforceLimit();
+        context.progress().set(id, parts.fetcher.unmetCondition());
+        return hasMoreReads
+                || hasMoreEvictions
+                || hasMoreSearches
+                || isIndexing
+                || parts.fetcher.hasNewHoles();
+    }
+
+    /** Continues the periodic verification, and returns the number of bytes read. */
+    long scrub(long maxBytes) {
+        try {
+            return isFailed() ? 0 : storage.scrub(maxBytes);
+        } catch (IOException | RuntimeException e) {
+            fail(e);
+            return 0;
+        }
     }
 
     private boolean stepSearch() throws IOException {
@@ -298,9 +325,9 @@ final class EventLog {
         if (isFailed()) {
             return Lag.UNKNOWN;
         }
-        try (var cursor = new LogCursor(storage, context.nodes(), position, 0)) {
+        try (var cursor = new LogCursor(storage, context.nodes(), position, TopicKeys.ANY, 0)) {
             boolean hasGap = cursor.isAtGap();
-            cursor.skipGaps();
+            cursor.skipGaps(true);
             LogEntry oldest = cursor.peek();
             long age = oldest == null ? 0 : context.clock().millis() - oldest.event().timeMillis();
             return new Lag(cursor.remaining(), Math.max(0, age), hasGap);
@@ -355,6 +382,7 @@ final class EventLog {
     void stop(WampException cause) {
         run();
         close(cause);
+        context.progress().set(id, null);
         context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject());
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.eventlog;
 
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
@@ -57,6 +58,7 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     private final EventLogService service;
     private @Nullable CompletableFuture<ServiceRegistration<ClusterProtocol>> protocol;
     private @Nullable ServiceRegistration<EventLogs> registration;
+    private @Nullable ServiceRegistration<ReadyCheck> readyCheck;
 
     @Activate
     public EventLogComponent(
@@ -77,6 +79,9 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     @Activate
     void activate(BundleContext bundle) {
         service.start();
+        readyCheck =
+                bundle.registerService(
+                        ReadyCheck.class, (ReadyCheck) service::unmetCondition, new Hashtable<>());
         registration = bundle.registerService(EventLogs.class, service, new Hashtable<>());
         protocol = service.whenLoaded().thenApply(loaded -> registerProtocol(bundle));
     }
@@ -115,6 +120,9 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
         service.close();
         if (protocol != null) {
             protocol.thenAccept(ServiceRegistration::unregister);
+        }
+        if (readyCheck != null) {
+            readyCheck.unregister();
         }
         loop.stopAndAwait();
         settings.close();

@@ -5,6 +5,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
+import io.patchbay.eventlog.ReplicationMessage.Receipt;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
@@ -19,6 +20,7 @@ import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -53,6 +56,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogService.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int TICKS_PER_SWEEP = 10;
+    private static final int SCRUBBED_BYTES_PER_TICK = 4 << 20;
 
     /** The queue length up to which a canceled request still runs. */
     private static final int MAX_CANCELED_REQUESTS = 64;
@@ -112,7 +116,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         clock,
                         systemBootId,
                         settings,
-                        new ProblemReporter());
+                        new ProblemReporter(),
+                        new IndexMemory(MemoryPolicy.HISTORY_INDEX.bytes()),
+                        new CopyProgress());
         this.loop = loop;
         this.subscriptions = new DurableSubscriptions(store, context);
         this.metrics = new LogMetrics(subscriptions::expired);
@@ -130,6 +136,13 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
      */
     CompletableFuture<Void> whenLoaded() {
         return loaded;
+    }
+
+    /** Returns why no other node may be replaced yet, or empty. */
+    Optional<String> unmetCondition() {
+        return loaded.isDone()
+                ? context.progress().unmetCondition()
+                : Optional.of("the event history is loading");
     }
 
     private void endStart() {
@@ -217,6 +230,16 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         }
     }
 
+    /** Begins with another log each time, so that a large one does not keep the others waiting. */
+    private void scrub() {
+        var order = new ArrayList<>(logs.values());
+        Collections.rotate(order, (int) ticks);
+        long bytes = SCRUBBED_BYTES_PER_TICK;
+        for (int i = 0; i < order.size() && bytes > 0; i++) {
+            bytes -= order.get(i).scrub(bytes);
+        }
+    }
+
     private void run(EventLog log) {
         if (log.run()) {
             submit(() -> due.add(log));
@@ -242,6 +265,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         }
         if (state == State.RUNNING) {
             logs.values().forEach(EventLog::retryIfDue);
+            scrub();
         }
         due.addAll(logs.values());
         declineUnservedFetches();
@@ -303,6 +327,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         trySubmit(
                 () -> {
                     if (loaded.complete(null)) {
+                        context.nodes().endLoading();
                         schedule(this::endStart, context.settings().get().replicationTimeout());
                     }
                     List.copyOf(logs.keySet()).stream()
@@ -571,11 +596,24 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
 
     private void receive(Peer peer, ReplicationMessage message) {
         EventLog log = logsByKey.get(message.log());
-        if (message instanceof Fetch fetch) {
-            peer.fetches().put(fetch.log(), fetch);
-            declineIfUnserved(peer, fetch);
-        } else if (message instanceof Records records && log != null) {
-            log.onRecords(peer, records);
+        switch (message) {
+            case Fetch fetch -> {
+                peer.fetches().put(fetch.log(), fetch);
+                if (fetch.isUrgent()) {
+                    declineIfUnserved(peer, fetch);
+                }
+            }
+            case Records records -> {
+                peer.sendReceipt(records);
+                if (log != null) {
+                    log.onRecords(peer, records);
+                }
+            }
+            case Receipt receipt -> {
+                if (peer.onReceipt(receipt)) {
+                    due.addAll(logs.values());
+                }
+            }
         }
         if (log != null) {
             due.add(log);
@@ -591,9 +629,13 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     /** Keeps the readers of another node from waiting for a log that this node cannot serve. */
     private void declineIfUnserved(Peer peer, Fetch fetch) {
         EventLog log = logsByKey.get(fetch.log());
-        if (fetch.isUrgent() && (log == null || log.isFailed())) {
-            peer.fetches().remove(fetch.log());
-            peer.send(new Records(fetch.log(), fetch.id(), true, List.of()));
+        if (log == null || log.isFailed()) {
+            peer.respond(
+                    new Records(
+                            fetch.log(),
+                            fetch.id(),
+                            log == null ? 0 : Records.UNAVAILABLE,
+                            List.of()));
         }
     }
 

@@ -19,4 +19,6 @@ record LogContext(
         InstantSource clock,
         String systemBootId,
         Supplier<EventLogSettings> settings,
-        ProblemReporter problems) {}
+        ProblemReporter problems,
+        IndexMemory indexMemory,
+        CopyProgress progress) {}

@@ -22,16 +22,17 @@ final class LogCursor implements AutoCloseable {
     private boolean isForeign;
 
     /**
+     * @param key the {@linkplain TopicKeys key} of the wanted events; others may be returned too
      * @param expectedBytes about how much will be read
      */
-    LogCursor(LogStorage storage, Nodes nodes, Position position, long expectedBytes)
+    LogCursor(LogStorage storage, Nodes nodes, Position position, int key, long expectedBytes)
             throws IOException {
         log = storage.key();
         isForeign = position.log() != log;
         Map<Long, Mark> marks = isForeign ? Map.of() : position.marks();
         for (long origin : storage.origins()) {
             Mark mark = marks.getOrDefault(origin, Mark.NONE);
-            origins.add(new OriginCursor(storage, origin, mark, expectedBytes));
+            origins.add(new OriginCursor(storage, origin, mark, key, expectedBytes));
         }
         marks.forEach(
                 (origin, mark) -> {
@@ -39,7 +40,7 @@ final class LogCursor implements AutoCloseable {
                         return;
                     }
                     if (nodes.members().contains(origin)) {
-                        origins.add(new OriginCursor(storage, origin, mark, expectedBytes));
+                        origins.add(new OriginCursor(storage, origin, mark, key, expectedBytes));
                     } else {
                         isForeign = true;
                     }
@@ -64,11 +65,16 @@ final class LogCursor implements AutoCloseable {
         return isForeign;
     }
 
+    /** Returns whether another node could fill the gap. */
+    boolean isAtHole() {
+        return origins.stream().anyMatch(OriginCursor::isAtHole);
+    }
+
     /** Moves to the oldest position after the gap. */
-    void skipGaps() throws IOException {
+    void skipGaps(boolean includesHoles) throws IOException {
         isForeign = false;
         for (OriginCursor origin : origins) {
-            origin.skipGaps();
+            origin.skipGaps(includesHoles);
         }
     }
 

@@ -39,6 +39,11 @@ record LogEntry(StreamId stream, long offset, long end, long order, long index, 
         LengthPrefixed.writeBytes(sink, event.body());
     }
 
+    /** Returns whether a record has the salt of a stream. */
+    static boolean belongsTo(StreamId stream, byte[] record) {
+        return record.length >= Long.BYTES && ByteBuffer.wrap(record).getLong() == stream.salt();
+    }
+
     /** Decodes a record, or returns {@code null} if it is not one of the stream. */
     static @Nullable LogEntry decode(
             StreamId stream, JournalRecord record, InternTable<Uri> topics) {

@@ -15,12 +15,13 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
- * Answers the reads of one log, and holds those that wait for events. Readers at the same position
- * share one scan, so that a live event is read from the file once. Confined to the thread of the
- * logs.
+ * Answers the reads of one log, and holds those that wait for events. An event wakes only the
+ * readers of its {@linkplain TopicKeys keys}. Those at the same position share one scan, so that a
+ * live event is read from the file once. Confined to the thread of the logs.
  */
 final class LogReaders {
     private static final int PAGE_BYTES = 256 << 10;
@@ -43,41 +44,109 @@ final class LogReaders {
 
     private final LogStorage storage;
     private final Nodes nodes;
+    private final LogFetcher fetcher;
     private final LogCounters counters;
     private final Set<PendingRead> runnable = new LinkedHashSet<>();
-    private final Set<PendingRead> waiting = new LinkedHashSet<>();
 
-    /** The end of the log when the waiting readers reached it. */
-    private @Nullable Position end;
+    /** The reads at the end of the log, by key. */
+    private final Map<Integer, Set<PendingRead>> waiting = new HashMap<>();
+
+    /** The reads that wait for other nodes. */
+    private final Set<PendingRead> blocked = new LinkedHashSet<>();
+
+    /** The end of the log in the last round. No waiting read has an event before it. */
+    private Position end;
+
+    /** What else the waiting reads have seen in the last round. */
+    private long changes;
+
+    /** Why the blocked reads could not be answered, or {@code null} if this node was behind. */
+    private @Nullable Obstacles obstacles;
 
     private long budgetBytes;
 
-    private record ScanKey(Position start, int limit) {}
+    private record Obstacles(long changes, boolean mayRepair, boolean isRuleInTransit) {}
+
+    private record ScanKey(Position start, int topicKey, int limit) {}
 
     /**
-     * Consecutive events of any topic.
+     * The next events with a key, and possibly others.
      *
      * @param bytes their size
      * @param end the position after them; the oldest one after the gap if {@code isGap}
      */
     private record Scan(
-            List<LogEntry> entries, long bytes, Position end, boolean hasMore, boolean isGap) {}
+            List<LogEntry> entries,
+            long bytes,
+            Position end,
+            boolean hasMore,
+            boolean isGap,
+            boolean isHole) {}
 
-    LogReaders(LogStorage storage, Nodes nodes, LogCounters counters) {
+    LogReaders(LogStorage storage, Nodes nodes, LogFetcher fetcher, LogCounters counters) {
+        this.fetcher = fetcher;
         this.storage = storage;
         this.nodes = nodes;
         this.counters = counters;
+        this.end = storage.latest();
+        storage.setListener(this::onAppended);
+    }
+
+    private void onAppended(int[] keys) {
+        if (!waiting.isEmpty()) {
+            wakeReadersOf(TopicKeys.ANY);
+            for (int key : keys) {
+                wakeReadersOf(key);
+            }
+        }
+    }
+
+    private void wakeReadersOf(int key) {
+        Set<PendingRead> reads = waiting.remove(key);
+        if (reads != null) {
+            reads.forEach(this::skipToEnd);
+            runnable.addAll(reads);
+        }
+    }
+
+    private void skipToEnd(PendingRead read) {
+        read.position = Objects.requireNonNull(read.position).advancedTo(end);
+    }
+
+    private void wakeWaiting() {
+        List.copyOf(waiting.keySet()).forEach(this::wakeReadersOf);
+    }
+
+    private void wakeBlocked() {
+        runnable.addAll(blocked);
+        blocked.clear();
+    }
+
+    private int keyOf(PendingRead read) {
+        return storage.keys().ofPattern(read.request.match(), read.request.topic());
     }
 
     /** Adds a read, or looks at it again. */
     void wake(PendingRead read) {
-        waiting.remove(read);
+        stopWaiting(read);
         runnable.add(read);
     }
 
     void remove(PendingRead read) {
-        waiting.remove(read);
+        stopWaiting(read);
         runnable.remove(read);
+    }
+
+    private void stopWaiting(PendingRead read) {
+        blocked.remove(read);
+        int key = keyOf(read);
+        Set<PendingRead> reads = waiting.get(key);
+        if (reads != null && reads.remove(read)) {
+            skipToEnd(read);
+            if (reads.isEmpty()) {
+                waiting.remove(key);
+            }
+        }
     }
 
     /**
@@ -88,20 +157,24 @@ final class LogReaders {
      * @return whether reads remain for another round
      */
     boolean run(boolean isSynced) throws IOException {
-        if (runnable.isEmpty() && waiting.isEmpty()) {
+        if (runnable.isEmpty() && waiting.isEmpty() && blocked.isEmpty()) {
             return false;
         }
         if (!isSynced) {
-            end = null;
-            takeRunnable().forEach(this::waitForSync);
+            obstacles = null;
+            takeRunnable().forEach(this::waitForNodes);
             return false;
         }
-        Position latest = storage.latest();
-        if (!latest.equals(end)) {
-            end = latest;
-            runnable.addAll(waiting);
-            waiting.clear();
+        var current = new Obstacles(storage.changes(), fetcher.mayRepair(), isRuleInTransit());
+        if (!current.equals(obstacles)) {
+            obstacles = current;
+            wakeBlocked();
         }
+        if (current.changes != changes) {
+            changes = current.changes;
+            wakeWaiting();
+        }
+        end = storage.latest();
         var scans = new HashMap<ScanKey, Scan>();
         budgetBytes = ROUND_BUDGET_BYTES;
         while (!runnable.isEmpty() && budgetBytes > 0) {
@@ -113,7 +186,10 @@ final class LogReaders {
             switch (next) {
                 case DONE -> {}
                 case CONTINUE -> runnable.add(read);
-                case WAIT -> waiting.add(read);
+                case WAIT_FOR_EVENT ->
+                        waiting.computeIfAbsent(keyOf(read), key -> new LinkedHashSet<>(2))
+                                .add(read);
+                case WAIT_FOR_NODES -> waitForNodes(read);
             }
         }
         return !runnable.isEmpty();
@@ -123,7 +199,8 @@ final class LogReaders {
     private enum Next {
         DONE,
         CONTINUE,
-        WAIT
+        WAIT_FOR_EVENT,
+        WAIT_FOR_NODES
     }
 
     private List<PendingRead> takeRunnable() {
@@ -132,9 +209,9 @@ final class LogReaders {
         return taken;
     }
 
-    private void waitForSync(PendingRead read) {
+    private void waitForNodes(PendingRead read) {
         if (!read.isOverdue) {
-            waiting.add(read);
+            blocked.add(read);
         } else if (read.position == null || read.request.subscription() != null) {
             // A result would confirm an acknowledgement, which cannot be validated yet.
             fail(read, Errors.unavailable("the event history is catching up with other nodes"));
@@ -155,7 +232,7 @@ final class LogReaders {
 
     private Next serve(PendingRead read, Map<ScanKey, Scan> scans) throws IOException {
         if (read.position == null && !read.isOverdue && isRuleInTransit()) {
-            return Next.WAIT;
+            return Next.WAIT_FOR_NODES;
         }
         if (read.start == null) {
             return failWithGap(
@@ -165,11 +242,14 @@ final class LogReaders {
         if (start == null) {
             start = issue(read.start.equals(ReadRequest.LATEST) ? storage.latest() : earliest());
         }
-        var key = new ScanKey(start, Math.max(MIN_SCAN_EVENTS, read.request.limit()));
+        var key = new ScanKey(start, keyOf(read), Math.max(MIN_SCAN_EVENTS, read.request.limit()));
         Scan scan = scans.get(key);
         if (scan == null) {
             scan = scan(key);
             scans.put(key, scan);
+        }
+        if (scan.isHole && fetcher.mayRepair()) {
+            return Next.WAIT_FOR_NODES;
         }
         if (scan.isGap) {
             return failWithGap(
@@ -209,23 +289,25 @@ final class LogReaders {
             return respond(read, events, scan.end, scan.hasMore);
         }
         read.position = scan.end;
-        return scan.hasMore ? Next.CONTINUE : Next.WAIT;
+        return scan.hasMore ? Next.CONTINUE : Next.WAIT_FOR_EVENT;
     }
 
     private Position earliest() throws IOException {
-        try (var cursor = new LogCursor(storage, nodes, Position.startOf(storage.key()), 0)) {
-            cursor.skipGaps();
+        try (var cursor =
+                new LogCursor(storage, nodes, Position.startOf(storage.key()), TopicKeys.ANY, 0)) {
+            cursor.skipGaps(false);
             charge(cursor);
             return cursor.position();
         }
     }
 
     private Scan scan(ScanKey key) throws IOException {
-        try (var cursor = new LogCursor(storage, nodes, key.start, PAGE_BYTES)) {
+        try (var cursor = new LogCursor(storage, nodes, key.start, key.topicKey, PAGE_BYTES)) {
             if (cursor.isAtGap()) {
-                cursor.skipGaps();
+                boolean isHole = cursor.isAtHole();
+                cursor.skipGaps(true);
                 charge(cursor);
-                return new Scan(List.of(), 0, cursor.position(), true, true);
+                return new Scan(List.of(), 0, cursor.position(), true, true, isHole);
             }
             var entries = new ArrayList<LogEntry>();
             long bytes = 0;
@@ -239,7 +321,7 @@ final class LogReaders {
             }
             charge(cursor);
             boolean hasMore = cursor.isAtGap() || cursor.peek() != null;
-            return new Scan(entries, bytes, cursor.position(), hasMore, false);
+            return new Scan(entries, bytes, cursor.position(), hasMore, false, false);
         }
     }
 
@@ -253,7 +335,7 @@ final class LogReaders {
             return fail(read, Errors.noMemory());
         }
         read.result.complete(
-                new EventPage(events, position.format(), hasMore, nodes.unreachable()));
+                new EventPage(events, position.format(), hasMore, fetcher.unavailableNodes()));
         return Next.DONE;
     }
 
@@ -284,8 +366,8 @@ final class LogReaders {
 
     /** Fails all reads. */
     void close(WampException cause) {
-        runnable.addAll(waiting);
-        waiting.clear();
+        wakeWaiting();
+        wakeBlocked();
         takeRunnable().forEach(read -> fail(read, cause));
     }
 }

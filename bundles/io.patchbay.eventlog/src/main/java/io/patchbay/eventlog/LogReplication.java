@@ -5,11 +5,13 @@ import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.history.LogId;
+import io.patchbay.support.health.ProblemKind;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -18,12 +20,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Replicates one log. Every node fetches from every connected node: the events of that node, and
- * those of the nodes that it cannot reach itself. A publication is acknowledged when the connected
- * nodes have confirmed it with their next fetch. Confined to the thread of the logs.
+ * Serves one log to the {@link LogFetcher} of each connected node. A publication is acknowledged
+ * when a majority of these nodes and this one has it; they confirm it with their next fetch.
+ * Confined to the thread of the logs.
  */
 final class LogReplication {
     private static final Logger LOG = LoggerFactory.getLogger(LogReplication.class);
+
+    /** The time after which an urgent request is answered although the window is closed. */
+    private static final long URGENT_DELAY_NANOS = Duration.ofMillis(500).toNanos();
 
     private final LogId id;
     private final LogStorage storage;
@@ -32,12 +37,20 @@ final class LogReplication {
     private final Map<Peer, PeerState> peers = new LinkedHashMap<>();
     private final Deque<Batch> unconfirmed = new ArrayDeque<>();
 
+    /** Whether publications fail at once, until another node knows that this one writes again. */
+    private boolean isIsolated;
+
     private static final class PeerState {
-        /** The request that awaits its response, or 0 if the next one is due. */
+        /** The latest request. */
         long fetchId;
 
-        /** Whether this node has received all that the peer had at the last change of channels. */
-        boolean isSynced;
+        long fetchedAtNanos;
+
+        /** Whether the next record for the request is too large for the closed window. */
+        boolean needsWindow;
+
+        /** The end of this node's stream when the peer began to catch up. */
+        long ownTarget = Long.MAX_VALUE;
 
         /** Whether acknowledgements do not wait for the peer until it has caught up. */
         boolean isLagging;
@@ -71,20 +84,9 @@ final class LogReplication {
         onPeersChanged();
     }
 
-    /** Fetches from all peers again, because they may have events of a node that has gone. */
     void onPeersChanged() {
         peers.keySet().retainAll(context.nodes().peers());
-        for (Peer peer : context.nodes().peers()) {
-            PeerState state = peers.computeIfAbsent(peer, added -> new PeerState());
-            state.fetchId = 0;
-            state.isSynced = false;
-        }
-    }
-
-    /** Returns whether this node has caught up with all connected nodes. */
-    boolean isSynced() {
-        return !context.nodes().isConnecting()
-                && peers.values().stream().allMatch(peer -> peer.isSynced);
+        context.nodes().peers().forEach(peer -> peers.putIfAbsent(peer, new PeerState()));
     }
 
     /** Returns whether all connected nodes know that this node's stream has ended. */
@@ -93,34 +95,36 @@ final class LogReplication {
         return peers.values().stream().allMatch(peer -> peer.confirmed.contains(sealed));
     }
 
-    void onRecords(Peer peer, Records records) throws IOException {
-        PeerState state = peers.get(peer);
-        if (state == null || state.fetchId != records.id()) {
-            return; // the request was replaced
-        }
-        for (Chunk chunk : records.chunks()) {
-            storage.append(chunk);
-        }
-        state.fetchId = 0;
-        state.isSynced |= records.isComplete();
-    }
-
-    /** Acknowledges committed publications once the other nodes have them. */
+    /** Acknowledges committed publications once a majority has them. */
     void awaitConfirmation(List<CompletableFuture<Void>> publications) {
         long deadline =
                 context.loop().nanoTime() + context.settings().get().replicationTimeout().toNanos();
         unconfirmed.add(new Batch(storage.own().id(), storage.own().end(), deadline, publications));
     }
 
-    /** Answers and sends requests, and acknowledges publications. Requires a commit. */
+    /** Answers requests, and acknowledges publications. Requires a commit. */
     void run() throws IOException {
+        if (storage.own().isSealed() && !peers.isEmpty()) {
+            storage.setHandedOver(true);
+        }
         for (Map.Entry<Peer, PeerState> peer : peers.entrySet()) {
             respond(peer.getKey(), peer.getValue());
-            fetch(peer.getKey(), peer.getValue());
+        }
+        if (storage.isHandedOver() && !storage.own().isSealed() && isKnownToWrite()) {
+            storage.setHandedOver(false);
+            endIsolation();
         }
         while (!unconfirmed.isEmpty() && !mustWait(unconfirmed.getFirst())) {
             acknowledge(unconfirmed.removeFirst());
         }
+    }
+
+    private boolean isKnownToWrite() {
+        return context.nodes().members().isEmpty() || copiesOf(storage.own().id(), 0) > 0;
+    }
+
+    private long copiesOf(StreamId stream, long end) {
+        return peers.values().stream().filter(peer -> peer.has(stream, end)).count();
     }
 
     private void respond(Peer peer, PeerState state) throws IOException {
@@ -132,8 +136,26 @@ final class LogReplication {
             storage.beginEpochAfterLoss();
         }
         state.confirmed = fetch.copies();
-        Records response = new FetchResponder(storage, fetch, peer.maxMessageBytes()).respond();
-        if (state.isLagging && response.isComplete()) {
+        long now = context.loop().nanoTime();
+        if (state.fetchId != fetch.id()) {
+            state.fetchId = fetch.id();
+            state.fetchedAtNanos = now;
+            state.needsWindow = false;
+        }
+        boolean isDue =
+                now - state.fetchedAtNanos
+                        >= (fetch.isUrgent()
+                                ? URGENT_DELAY_NANOS
+                                : LogFetcher.COMPARE_INTERVAL_NANOS);
+        if (state.needsWindow && !peer.isWindowOpen() && !isDue) {
+            return;
+        }
+        long ownTarget = Math.min(state.ownTarget, storage.own().end());
+        Records response = new FetchResponder(storage, fetch, peer, ownTarget).respond();
+        boolean isComplete = response.remainingBytes() == 0;
+        state.ownTarget = fetch.isUrgent() && !isComplete ? ownTarget : Long.MAX_VALUE;
+        state.needsWindow = !isComplete && !peer.isWindowOpen() && response.bytes() == 0;
+        if (state.isLagging && isComplete) {
             state.isLagging = false;
             LOG.info(
                     "Node {} has caught up with the history of {} in realm {}",
@@ -141,9 +163,8 @@ final class LogReplication {
                     id.uri(),
                     id.realm());
         }
-        if (fetch.isUrgent() || !response.chunks().isEmpty()) {
-            peer.fetches().remove(storage.key());
-            peer.send(response);
+        if (isDue || (!state.needsWindow && (fetch.isUrgent() || !response.chunks().isEmpty()))) {
+            peer.respond(response);
         }
     }
 
@@ -155,22 +176,14 @@ final class LogReplication {
         return copy.stream().equals(storage.own().id()) && !storage.own().hasSent(copy.end());
     }
 
-    private void fetch(Peer peer, PeerState state) {
-        if (state.fetchId != 0) {
-            return;
-        }
-        state.fetchId = peer.nextFetchId();
-        List<Long> connected = peers.keySet().stream().map(Peer::origin).toList();
-        List<Copy> copies =
-                storage.streams().stream()
-                        .map(stream -> new Copy(stream.id(), stream.end(), stream.isSealed()))
-                        .toList();
-        peer.send(new Fetch(storage.key(), state.fetchId, !state.isSynced, connected, copies));
-    }
-
     private boolean mustWait(Batch batch) {
+        Nodes nodes = context.nodes();
+        int others = nodes.isConnecting() ? nodes.reachable().size() : peers.size();
+        if (others > 0 && copiesOf(batch.stream, batch.end) >= Math.ceilDiv(others, 2)) {
+            return false;
+        }
         boolean isOverdue = context.loop().nanoTime() - batch.deadlineNanos >= 0;
-        boolean mustWait = context.nodes().isConnecting();
+        boolean mustWait = nodes.isConnecting() || (storage.isHandedOver() && !isIsolated);
         for (Map.Entry<Peer, PeerState> peer : peers.entrySet()) {
             PeerState state = peer.getValue();
             if (state.isLagging || state.has(batch.stream, batch.end)) {
@@ -191,12 +204,35 @@ final class LogReplication {
     }
 
     private void acknowledge(Batch batch) {
-        boolean hasOtherNodes = !peers.isEmpty() || !context.nodes().unreachable().isEmpty();
-        if (hasOtherNodes
-                && peers.values().stream().noneMatch(peer -> peer.has(batch.stream, batch.end))) {
+        if (!context.nodes().members().isEmpty() && copiesOf(batch.stream, batch.end) == 0) {
+            if (storage.isHandedOver()) {
+                refuse(batch);
+                return;
+            }
             counters.unreplicated += batch.publications.size();
         }
         batch.publications.forEach(publication -> publication.complete(null));
+    }
+
+    /** If this node were lost now, the other nodes would not know that events are missing. */
+    private void refuse(Batch batch) {
+        String reason = "the event history has reached no other node since this one started";
+        if (context.problems().raise(ProblemKind.HISTORY_ISOLATED, subject(), reason)) {
+            LOG.error(
+                    "Not acknowledging events of {} in realm {}: {}", id.uri(), id.realm(), reason);
+        }
+        isIsolated = true;
+        WampException error = Errors.unavailable(reason);
+        batch.publications.forEach(publication -> publication.completeExceptionally(error));
+    }
+
+    private void endIsolation() {
+        isIsolated = false;
+        context.problems().clear(ProblemKind.HISTORY_ISOLATED, subject());
+    }
+
+    private String subject() {
+        return EventLog.subjectOf(id);
     }
 
     /** Fails the publications that still wait, because no confirmation will be processed. */
@@ -204,5 +240,6 @@ final class LogReplication {
         unconfirmed.forEach(
                 batch -> batch.publications.forEach(each -> each.completeExceptionally(cause)));
         unconfirmed.clear();
+        endIsolation();
     }
 }

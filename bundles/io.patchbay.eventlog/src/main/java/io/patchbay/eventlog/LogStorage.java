@@ -1,9 +1,12 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.journal.DamageReports;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
@@ -13,15 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * This node's copy of one log: the streams of all origins, and their retention. After an {@link
@@ -35,7 +43,13 @@ final class LogStorage implements AutoCloseable {
     /** Keeps a lowered limit from occupying the thread. */
     private static final int MAX_EVICTIONS_PER_ROUND = 50_000;
 
+    private static final int INDEXED_BYTES_PER_ROUND = 512 << 10;
+    private static final long SCRUB_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final String HANDED_OVER = "handed-over";
+
     private final long key;
+    private final DataOwner owner;
+    private final TopicKeys keys;
     private final Path directory;
     private final LogContext context;
     private final HybridLogicalClock orderClock;
@@ -43,11 +57,25 @@ final class LogStorage implements AutoCloseable {
     /** The streams by origin and epoch. An origin has at least one. */
     private final NavigableMap<Long, NavigableMap<Long, LogStream>> origins = new TreeMap<>();
 
+    private final Map<Long, EvictedTopics> evictedTopics = new HashMap<>();
     private HistoryRule rule;
     private @Nullable LogStream own;
+    private Consumer<int[]> onAppended = topicKeys -> {};
+    private boolean isNew;
+    private boolean isHandedOver;
+    private long holesFound;
+    private long changes;
+    private long scrubbedAtNanos;
 
-    LogStorage(long key, HistoryRule rule, LogContext context) {
+    LogStorage(long key, LogId id, HistoryRule rule, LogContext context) {
         this.key = key;
+        this.owner =
+                new DataOwner(
+                        DataOwner.Kind.HISTORY,
+                        id.realm().toString(),
+                        id.match().wireName() + " " + id.uri());
+        this.keys = new TopicKeys(id);
+        this.scrubbedAtNanos = context.loop().nanoTime();
         this.rule = rule;
         this.context = context;
         this.directory = context.directory().of(key);
@@ -61,12 +89,52 @@ final class LogStorage implements AutoCloseable {
         for (StreamId id : storedStreams()) {
             orderClock.observe(add(id).lastOrder());
         }
+        isNew = origins.isEmpty();
+        isHandedOver = Files.exists(directory.resolve(HANDED_OVER));
+        if (isNew && context.nodes().isLoading() && !context.nodes().members().isEmpty()) {
+            setHandedOver(true); // the marker may have been lost with the disk
+        }
     }
 
-    /** Returns the streams on disk, ordered by origin and epoch. */
+    /** Returns whether this copy has started empty, and has not caught up with the others yet. */
+    boolean isNew() {
+        return isNew;
+    }
+
+    /**
+     * @param hasSource whether another node has supplied its copy
+     */
+    void onCaughtUp(boolean hasSource) {
+        if (isNew && hasSource) {
+            DamageReports.resolve(directory);
+        }
+        isNew = false;
+    }
+
+    /**
+     * Returns whether other nodes may believe that they have all events of this node, because it
+     * has stopped in order. They would then report no gap if it were removed or replaced.
+     */
+    boolean isHandedOver() {
+        return isHandedOver;
+    }
+
+    void setHandedOver(boolean value) throws IOException {
+        if (value && !isHandedOver) {
+            Files.write(directory.resolve(HANDED_OVER), new byte[0]);
+            PrivateFiles.syncDirectory(directory);
+        } else if (!value && isHandedOver) {
+            Files.deleteIfExists(directory.resolve(HANDED_OVER));
+        }
+        isHandedOver = value;
+    }
+
+    /** Returns the streams that have a directory or a commit mark, ordered by origin and epoch. */
     private List<StreamId> storedStreams() throws IOException {
         return LogDirectory.list(directory).stream()
-                .flatMap(file -> StreamId.parse(file.getFileName().toString()).stream())
+                .map(file -> file.getFileName().toString().replace(LogStream.MARK_SUFFIX, ""))
+                .distinct()
+                .flatMap(name -> StreamId.parse(name).stream())
                 .toList();
     }
 
@@ -104,7 +172,8 @@ final class LogStorage implements AutoCloseable {
     }
 
     private LogStream add(StreamId id) throws IOException {
-        var stream = new LogStream(directory, id, rule);
+        var stream = new LogStream(directory, id, rule, owner, keys, context.indexMemory());
+        changes++;
         origins.computeIfAbsent(id.origin(), origin -> new TreeMap<>()).put(id.epoch(), stream);
         return stream;
     }
@@ -140,6 +209,38 @@ final class LogStorage implements AutoCloseable {
 
     long key() {
         return key;
+    }
+
+    TopicKeys keys() {
+        return keys;
+    }
+
+    /** Sets the listener for the keys of each appended event. */
+    void setListener(Consumer<int[]> listener) {
+        onAppended = listener;
+    }
+
+    /** Returns a number that increases whenever a stream gets a hole. */
+    long holesFound() {
+        for (LogStream stream : streams()) {
+            holesFound += stream.takeNewHoles();
+        }
+        return holesFound;
+    }
+
+    /** Returns a number that increases with every change other than an append or an eviction. */
+    long changes() {
+        return changes + holesFound();
+    }
+
+    EvictedTopics evictedTopicsOf(long origin) {
+        return evictedTopics.computeIfAbsent(
+                origin,
+                absent ->
+                        new EvictedTopics(
+                                directory.resolve(Keys.hex(origin) + ".evicted"),
+                                context.indexMemory(),
+                                context.loop().nanoTime()));
     }
 
     /** Returns the stream to which this node appends. */
@@ -224,41 +325,97 @@ final class LogStorage implements AutoCloseable {
         var event = new LoggedEvent(publication, context.clock().millis(), topic, body);
         var record = new ByteSink();
         LogEntry.encode(record, own().id(), order, index, event);
-        own().append(record.array(), record.length(), order, index);
+        int[] topicKeys = keys.ofTopic(topic);
+        own().append(record.array(), record.length(), order, index, topicKeys);
+        onAppended.accept(topicKeys);
     }
 
-    /** Buffers the records of another node's chunk that this copy lacks. */
-    void append(Chunk chunk) throws IOException {
-        StreamId id = chunk.stream();
+    /** Buffers or repairs the records of another node that this copy lacks. */
+    void append(List<Chunk> chunks) throws IOException {
+        var ended = new ArrayList<LogStream>();
+        for (Chunk chunk : chunks) {
+            LogStream stream = findOrAdd(chunk.stream());
+            if (stream.id().equals(chunk.stream())
+                    && append(stream, chunk)
+                    && chunk.isSealed()
+                    && !stream.isSealed()) {
+                ended.add(stream);
+            }
+        }
+        for (LogStream stream : ended) {
+            stream.seal(); // last, because a seal without a successor means an orderly stop
+        }
+    }
+
+    private LogStream findOrAdd(StreamId id) throws IOException {
         LogStream stream = streamsOf(id.origin()).get(id.epoch());
         if (stream == null) {
             commit(); // a stream on disk implies that its predecessors are complete
+            if (mayHaveBeenSkipped(id)) {
+                beginEpochAfterLoss();
+            }
             stream = add(id);
         }
-        if (stream == own || !stream.id().equals(id)) {
-            return;
-        }
-        if (chunk.offset() > stream.appendOffset()) {
-            stream.restartAt(chunk.offset());
-        }
-        long offset = chunk.offset();
+        return stream;
+    }
+
+    /** Returns whether readers were led past a stream, from an earlier stop to a replaced disk. */
+    private boolean mayHaveBeenSkipped(StreamId id) {
+        var previous = streamsOf(id.origin()).lowerEntry(id.epoch());
+        LogStream next = successorOf(id);
+        return !isNew
+                && previous != null
+                && previous.getValue().isSealed()
+                && next != null
+                && next.id().lineage() > id.epoch()
+                && next.id().base() != StreamId.BASE_AFTER_LOSS;
+    }
+
+    /** Returns whether the copy now ends where the chunk does. */
+    private boolean append(LogStream stream, Chunk chunk) throws IOException {
+        stream.onEvictedElsewhere(chunk.start());
+        evictedTopicsOf(stream.id().origin()).replaceIfNewer(chunk.evictedTopics());
+        var records = new ArrayList<JournalRecord>(chunk.records().size());
+        long end = chunk.offset();
         for (byte[] bytes : chunk.records()) {
-            var next = new JournalRecord(offset, bytes);
-            if (offset == stream.appendOffset()) {
-                LogEntry entry = stream.decode(next);
-                if (entry == null) {
-                    throw new IOException("another node has sent a malformed record");
-                }
-                orderClock.observe(entry.order());
-                stream.append(bytes, bytes.length, entry.order(), entry.index());
-            }
-            offset = next.end();
+            records.add(new JournalRecord(end, bytes));
+            end = records.getLast().end();
         }
-        if (chunk.isSealed() && offset == stream.appendOffset() && !stream.isSealed()) {
-            stream.seal();
+        if (chunk.offset() < stream.end() && stream.repair(records)) {
+            changes++;
+        }
+        if (stream == own) {
+            return false;
+        }
+        skip(stream, chunk.offset());
+        for (JournalRecord record : records) {
+            if (record.position() == stream.appendOffset()) {
+                append(stream, record);
+            }
         }
         if (provesRollback(stream)) {
             beginEpochAfterLoss();
+        }
+        return end == stream.appendOffset();
+    }
+
+    private void append(LogStream stream, JournalRecord record) throws IOException {
+        LogEntry entry = stream.decode(record);
+        if (entry == null) {
+            skip(stream, record.end());
+            return;
+        }
+        int[] topicKeys = keys.ofTopic(entry.event().topic());
+        orderClock.observe(entry.order());
+        stream.append(
+                record.bytes(), record.bytes().length, entry.order(), entry.index(), topicKeys);
+        onAppended.accept(topicKeys);
+    }
+
+    private void skip(LogStream stream, long offset) throws IOException {
+        if (offset > stream.appendOffset()) {
+            stream.skipTo(offset);
+            changes++;
         }
     }
 
@@ -279,13 +436,16 @@ final class LogStorage implements AutoCloseable {
     }
 
     /**
-     * Reports a loss to readers for each node that will not return. Even one that has sealed its
-     * stream may have started again and acknowledged events without reaching another node.
+     * Gives up what no connected node has supplied: holes that have expired, and the last events of
+     * each node that was removed without an orderly stop, for which readers get a gap.
      */
-    void abandonRemovedNodes() throws IOException {
+    void abandonMissingEvents() throws IOException {
+        for (LogStream stream : streams()) {
+            stream.evictExpiredHole();
+        }
         for (long origin : context.nodes().removed()) {
             LogStream latest = latestOf(origin);
-            if (latest != null && latest != own && !latest.id().marksRemoval()) {
+            if (latest != null && latest != own && !latest.isSealed()) {
                 add(latest.id().removalMarker()).seal();
             }
         }
@@ -295,6 +455,36 @@ final class LogStorage implements AutoCloseable {
         for (LogStream stream : streams()) {
             stream.commit();
         }
+    }
+
+    long unindexedBytes() {
+        return streams().stream().mapToLong(LogStream::unindexedBytes).sum();
+    }
+
+    /** Verifies and indexes some events, and returns whether there were any. Requires a commit. */
+    boolean index() throws IOException {
+        for (LogStream stream : streams()) {
+            if (stream.unindexedBytes() > 0) {
+                stream.index(INDEXED_BYTES_PER_ROUND);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Looks for damage in events that nobody reads, and returns the number of bytes read. */
+    long scrub(long maxBytes) throws IOException {
+        long bytes = 0;
+        for (LogStream stream : streams()) {
+            bytes += bytes < maxBytes ? stream.scrub(maxBytes - bytes) : 0;
+        }
+        long now = context.loop().nanoTime();
+        if (bytes > 0) {
+            scrubbedAtNanos = now;
+        } else if (now - scrubbedAtNanos >= SCRUB_INTERVAL_NANOS) {
+            streams().forEach(LogStream::restartScrub);
+        }
+        return bytes;
     }
 
     /**
@@ -313,13 +503,15 @@ final class LogStorage implements AutoCloseable {
             evicted++;
         }
         for (LogStream stream : streams) {
+            if (stream.endEviction()) {
+                evictedTopicsOf(stream.id().origin()).onEventsDeleted();
+            }
             if (isRedundant(stream)) {
                 streamsOf(stream.id().origin()).remove(stream.id().epoch());
                 stream.delete();
-            } else {
-                stream.endEviction();
             }
         }
+        evictedTopics.values().forEach(topics -> topics.saveIfDue(context.loop().nanoTime()));
         return evicted == MAX_EVICTIONS_PER_ROUND;
     }
 
@@ -331,7 +523,7 @@ final class LogStorage implements AutoCloseable {
         for (LogStream stream : streams) {
             LogStream.Head head = stream.head();
             count += stream.count();
-            bytes += stream.end() - stream.start();
+            bytes += head == null ? 0 : stream.end() - head.offset();
             if (head != null && (oldest == null || head.order() < oldest.order())) {
                 oldestStream = stream;
                 oldest = head;
@@ -343,9 +535,25 @@ final class LogStorage implements AutoCloseable {
         boolean exceedsLimit =
                 count > rule.events() || bytes > rule.bytes() || oldest.timeMillis() < oldestTime;
         if (exceedsLimit) {
-            oldestStream.evict(oldest);
+            evict(streams, oldestStream, oldest);
         }
         return exceedsLimit;
+    }
+
+    private void evict(List<LogStream> streams, LogStream stream, LogStream.Head head)
+            throws IOException {
+        StreamId id = stream.id();
+        for (LogStream other : streams) {
+            boolean isOnlyHoles = !other.isEmpty() && other.count() == 0;
+            if (isOnlyHoles
+                    && other.id().origin() == id.origin()
+                    && other.id().epoch() < id.epoch()) {
+                other.evictBefore(other.end());
+            }
+        }
+        evictedTopicsOf(id.origin())
+                .add(keys.ofTopic(head.topic()), id.lineage(), head.offset(), head.end());
+        stream.evict(head);
     }
 
     private boolean isRedundant(LogStream stream) {
@@ -377,6 +585,7 @@ final class LogStorage implements AutoCloseable {
 
     @Override
     public void close() {
+        evictedTopics.values().forEach(EvictedTopics::close);
         for (LogStream stream : streams()) {
             try {
                 stream.close();

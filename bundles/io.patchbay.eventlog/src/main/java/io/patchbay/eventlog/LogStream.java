@@ -6,6 +6,7 @@ import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.support.journal.Range;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.InternTable;
 
@@ -16,18 +17,24 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * The events that one node has appended to one log in one epoch, or a copy of them. Offsets are the
  * same on all nodes. No offset is ever written twice, because a restarted node begins a new epoch.
  * Confined to the thread of the logs.
  *
- * <p>The directory holds a {@link Journal} and at most one empty marker file. {@code sealed-<end>}
- * states that the origin has written nothing after that offset. {@code writing-<scope>} exists on
- * the origin, and tells after a crash whether the journal is complete: always if it was synced, and
- * otherwise unless the operating system has restarted.
+ * <p>The directory holds a {@link Journal}, whose commit mark is beside it, a {@link TopicIndex}
+ * and at most one empty marker file. {@code sealed-<end>} states that the origin has written
+ * nothing after that offset. {@code writing-<scope>} exists on the origin, and tells after a crash
+ * whether the journal is complete: always if it was synced, and otherwise unless the operating
+ * system has restarted.
  */
 final class LogStream implements AutoCloseable {
+    static final String MARK_SUFFIX = ".committed";
+    static final int MAX_SEGMENT_BYTES = 8 << 20;
+
     private static final String SEALED = "sealed-";
     private static final String WRITING = "writing-";
     private static final String SYNCED = "synced";
@@ -36,7 +43,7 @@ final class LogStream implements AutoCloseable {
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
     /** The read buffer for the few records that retention or a lookup usually needs. */
-    private static final int PEEK_BYTES = 8 << 10;
+    static final int PEEK_BYTES = 8 << 10;
 
     /** The largest read buffer. It is a fraction of a page, so that little is read in vain. */
     static final int READ_BYTES = 64 << 10;
@@ -44,6 +51,8 @@ final class LogStream implements AutoCloseable {
     private final StreamId id;
     private final Path directory;
     private final Journal journal;
+    private final TopicKeys keys;
+    private final TopicIndex topicIndex;
     private final InternTable<Uri> topics = new InternTable<>(16, Uri::of);
     private boolean isSynced;
     private boolean isSealed;
@@ -54,6 +63,13 @@ final class LogStream implements AutoCloseable {
     /** The highest offset that other nodes have been sent since the stream was opened. */
     private long sentEnd;
 
+    /** The highest offset before which another node has evicted the stream. */
+    private long evictedElsewhere;
+
+    /** The offset at which the periodic verification continues. */
+    private long scrubbedEnd = Long.MAX_VALUE;
+
+    private long holesFound;
     private long nextIndex;
     private long lastOrder;
 
@@ -66,24 +82,26 @@ final class LogStream implements AutoCloseable {
     private boolean hasEvictedInRound;
 
     /** What retention needs to know of the oldest event. */
-    record Head(long end, long order, long index, long timeMillis) {}
+    record Head(long offset, long end, long order, long index, long timeMillis, Uri topic) {}
 
     /** Opens the stream in the directory of its log, or creates it. */
-    LogStream(Path log, StreamId id, HistoryRule rule) throws IOException {
+    LogStream(
+            Path log,
+            StreamId id,
+            HistoryRule rule,
+            DataOwner owner,
+            TopicKeys keys,
+            IndexMemory memory)
+            throws IOException {
+        this.keys = keys;
         this.id = id;
         this.directory = log.resolve(id.directoryName());
         if (!Files.isDirectory(directory)) {
             PrivateFiles.createDirectories(directory);
             PrivateFiles.syncDirectory(log);
         }
-        this.journal =
-                Journal.open(
-                        directory,
-                        segmentBytes(rule),
-                        new DataOwner(
-                                DataOwner.Kind.HISTORY,
-                                "",
-                                String.valueOf(directory.getFileName())));
+        this.topicIndex = new TopicIndex(directory, memory);
+        this.journal = Journal.open(directory, markFile(), segmentBytes(rule), owner);
         this.isSynced = rule.isDurable();
         try {
             recover();
@@ -93,9 +111,13 @@ final class LogStream implements AutoCloseable {
         }
     }
 
+    private Path markFile() {
+        return directory.resolveSibling(id.directoryName() + MARK_SUFFIX);
+    }
+
     /** Keeps the evicted part of a segment small in relation to the log. */
     private static long segmentBytes(HistoryRule rule) {
-        return Math.clamp(rule.bytes() / 16, 64 << 10, 8 << 20);
+        return Math.clamp(rule.bytes() / 16, 64 << 10, MAX_SEGMENT_BYTES);
     }
 
     private void recover() throws IOException {
@@ -103,6 +125,7 @@ final class LogStream implements AutoCloseable {
             restartAt(id.base());
         }
         start = Math.max(id.base(), journal.start());
+        topicIndex.skipTo(start);
         isSealed = Files.exists(directory.resolve(SEALED + Keys.hex(end())));
         if (!isSealed && journal.isEndUncertain()) {
             markIncomplete(directory);
@@ -188,33 +211,163 @@ final class LogStream implements AutoCloseable {
     }
 
     /** Buffers an encoded {@link LogEntry} for the next {@link #commit}. */
-    void append(byte[] record, int length, long order, long index) throws IOException {
+    void append(byte[] record, int length, long order, long index, int[] topicKeys)
+            throws IOException {
         if (journal.uncommittedBytes() >= MAX_BATCH_BYTES) {
             commit();
         }
-        journal.append(record, length);
+        long offset = journal.append(record, length);
+        if (topicIndex.end() == offset) {
+            topicIndex.add(topicKeys, offset, appendOffset());
+        }
         isSealed = false;
         onAppended(order, index);
     }
 
     private void onAppended(long order, long index) {
-        lastOrder = order;
-        nextIndex = index + 1;
+        lastOrder = Math.max(lastOrder, order);
+        nextIndex = Math.max(nextIndex, index + 1);
     }
 
     void commit() throws IOException {
         journal.commit(isSynced);
     }
 
-    /** Evicts all events and continues at a later offset, because those between are gone. */
-    void restartAt(long offset) throws IOException {
-        closeEvictionReader();
-        journal.skipTo(offset);
-        journal.startSegment();
+    /** Moves an empty copy to a later offset. */
+    private void restartAt(long offset) throws IOException {
         journal.deleteBefore(offset);
-        start = offset;
-        head = null;
+        evictBefore(offset);
+        endEviction();
+    }
+
+    /** Continues at a later offset. Another node may still supply the events between. */
+    void skipTo(long offset) throws IOException {
+        commit();
+        if (isEmpty() && evictedElsewhere > start) {
+            restartAt(Math.min(offset, evictedElsewhere));
+        }
+        journal.skipTo(offset);
         isSealed = false;
+    }
+
+    void onEvictedElsewhere(long offset) {
+        evictedElsewhere = Math.max(evictedElsewhere, offset);
+    }
+
+    /** Gives up a hole at the start as far as its events have reached a limit on another node. */
+    void evictExpiredHole() throws IOException {
+        Range hole = holeAt(start);
+        if (hole != null && evictedElsewhere > start) {
+            evictBefore(Math.min(hole.end(), evictedElsewhere));
+        }
+    }
+
+    List<Range> holes() {
+        return journal.holes();
+    }
+
+    /** Returns the first known hole that ends after an offset, or {@code null}. */
+    @Nullable Range holeAfter(long offset) {
+        return journal.holeAfter(offset);
+    }
+
+    @Nullable Range holeAt(long offset) {
+        Range hole = holeAfter(offset);
+        return hole != null && hole.start() <= offset ? hole : null;
+    }
+
+    /** Returns the number of holes that were found since the last call. */
+    long takeNewHoles() {
+        long known = holesFound;
+        holesFound = journal.holesFound();
+        return holesFound - known;
+    }
+
+    /** Fills holes with another node's records, and returns whether any was missing. */
+    boolean repair(List<JournalRecord> records) throws IOException {
+        if (holeAfter(start) == null) {
+            return false;
+        }
+        List<JournalRecord> written =
+                journal.repair(records.stream().filter(record -> decode(record) != null).toList());
+        if (written.isEmpty()) {
+            return false;
+        }
+        LogEntry last = Objects.requireNonNull(decode(written.getLast()));
+        onAppended(last.order(), last.index());
+        topicIndex.truncate(written.getFirst().position());
+        evictBefore(start); // the oldest event may be among them
+        return true;
+    }
+
+    /**
+     * Returns the offset of the next event after an untrusted offset at which there is none. Only a
+     * scan from a known boundary can tell damage, which becomes a hole, from a wrong offset.
+     */
+    long resumeAfter(long offset) throws IOException {
+        Range hole = holeAt(offset);
+        if (hole != null) {
+            return hole.end();
+        }
+        try (Reader reader = new Reader(boundaryBefore(offset), READ_BYTES)) {
+            LogEntry entry = reader.next();
+            while (entry != null && entry.offset() <= offset) {
+                entry = reader.next();
+            }
+            return entry == null ? end() : entry.offset();
+        }
+    }
+
+    private long boundaryBefore(long offset) {
+        return segmentStarts().stream()
+                .filter(segment -> segment <= offset)
+                .reduce(start, Math::max);
+    }
+
+    /** Returns the size of the events that have yet to be verified and indexed. */
+    long unindexedBytes() {
+        return Math.max(0, end() - Math.max(start, topicIndex.end()));
+    }
+
+    /** Verifies and indexes about that many bytes. Requires a commit. */
+    void index(int bytes) throws IOException {
+        topicIndex.skipTo(
+                verify(
+                        Math.max(start, topicIndex.end()),
+                        bytes,
+                        entry ->
+                                topicIndex.add(
+                                        keys.ofTopic(entry.event().topic()),
+                                        entry.offset(),
+                                        entry.end())));
+    }
+
+    TopicIndex.Lookup lookUp(int key) {
+        return topicIndex.lookUp(key);
+    }
+
+    void restartScrub() {
+        scrubbedEnd = 0;
+    }
+
+    /** Verifies about that many bytes again, and returns how many; 0 at the end of a pass. */
+    long scrub(long bytes) throws IOException {
+        long from = Math.max(start, scrubbedEnd);
+        long reached = from < end() ? verify(from, bytes, entry -> {}) : from;
+        scrubbedEnd = reached < end() ? reached : Long.MAX_VALUE;
+        return reached - from;
+    }
+
+    private long verify(long from, long bytes, Consumer<LogEntry> action) throws IOException {
+        try (Reader reader = read(from, bytes)) {
+            for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
+                action.accept(entry);
+                if (entry.end() - from >= bytes) {
+                    return entry.end();
+                }
+            }
+            return end();
+        }
     }
 
     /** Marks the stream as the one that this node writes. */
@@ -267,14 +420,16 @@ final class LogStream implements AutoCloseable {
                 evictionReader = new Reader(start, PEEK_BYTES);
             }
             LogEntry entry = evictionReader.next();
-            start = entry == null ? end() : entry.offset();
+
             if (entry != null) {
                 head =
                         new Head(
+                                entry.offset(),
                                 entry.end(),
                                 entry.order(),
                                 entry.index(),
-                                entry.event().timeMillis());
+                                entry.event().timeMillis(),
+                                entry.event().topic());
             }
         }
         return head;
@@ -291,21 +446,31 @@ final class LogStream implements AutoCloseable {
         head = null;
     }
 
-    /** Deletes the segments that hold only evicted events. */
-    void endEviction() throws IOException {
-        if (evictionReader == null && !isEmpty()) {
-            return;
-        }
+    /** Evicts whatever is before a record boundary. */
+    void evictBefore(long offset) throws IOException {
+        closeEvictionReader();
+        start = offset;
+        head = null;
+    }
+
+    /** Deletes the segments and holes that are evicted, and returns whether there were any. */
+    boolean endEviction() throws IOException {
         // The buffer of the reader has grown to the size of the head.
         boolean keepsReader = hasEvictedInRound && head != null && head.end - start <= PEEK_BYTES;
         hasEvictedInRound = false;
         if (!keepsReader) {
             closeEvictionReader();
         }
-        if (isEmpty() && journal.start() < start) {
+        topicIndex.deleteBefore(start);
+        if (isEmpty() && segmentStarts().getLast() < start) {
             journal.startSegment();
         }
-        journal.deleteBefore(start);
+        Range hole = holeAfter(0);
+        boolean deletes = journal.hasSegmentBefore(start) || (hole != null && hole.start() < start);
+        if (deletes) {
+            journal.deleteBefore(start);
+        }
+        return deletes;
     }
 
     private void closeEvictionReader() throws IOException {
@@ -324,7 +489,8 @@ final class LogStream implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (journal) {
+        try (journal;
+                topicIndex) {
             closeEvictionReader();
         }
     }
@@ -332,9 +498,10 @@ final class LogStream implements AutoCloseable {
     void delete() throws IOException {
         close();
         LogDirectory.delete(directory);
+        Files.deleteIfExists(markFile());
     }
 
-    /** Reads consecutive records. It skips corrupt ones, which shows in the offsets. */
+    /** Reads records at ascending offsets. */
     final class Reader implements AutoCloseable {
         private final JournalReader records;
 
@@ -342,27 +509,26 @@ final class LogStream implements AutoCloseable {
             records = new JournalReader(journal, offset, bufferBytes);
         }
 
-        /** Returns the next record, or {@code null} at the end. */
-        @Nullable JournalRecord nextRecord() throws IOException {
-            byte[] bytes = records.next();
-            return bytes == null ? null : JournalRecord.endingAt(records.position(), bytes);
-        }
-
-        /** Returns the next event, or {@code null} at the end. */
+        /** Returns the next event, or {@code null} at the end. Marks and skips holes. */
         @Nullable LogEntry next() throws IOException {
-            for (JournalRecord record = nextRecord(); record != null; record = nextRecord()) {
+            for (byte[] bytes = records.next(); bytes != null; bytes = records.next()) {
+                JournalRecord record = JournalRecord.endingAt(records.position(), bytes);
                 LogEntry entry = decode(record);
                 if (entry != null) {
                     return entry;
                 }
+                journal.markDamaged(record.position(), record.end()); // of another stream
             }
             return null;
         }
 
-        /** Returns the event at the reader's untrusted offset, or {@code null} if there is none. */
-        @Nullable LogEntry nextIfValid() throws IOException {
-            byte[] bytes = records.nextIfValid();
-            return bytes == null ? null : decode(JournalRecord.endingAt(records.position(), bytes));
+        /** Returns the record at an untrusted offset, or {@code null} if none begins there. */
+        @Nullable JournalRecord recordAt(long offset) throws IOException {
+            records.seek(offset);
+            byte[] bytes = records.position() == offset ? records.nextIfValid() : null;
+            return bytes != null && LogEntry.belongsTo(id, bytes)
+                    ? new JournalRecord(offset, bytes)
+                    : null;
         }
 
         @Override

@@ -18,6 +18,7 @@ final class Nodes {
     private Set<Long> reachable = Set.of();
     private Set<Long> removed = Set.of();
     private List<String> unreachable = List.of();
+    private boolean isLoading = true;
     private boolean isStarting = true;
     private boolean isConnecting;
 
@@ -45,6 +46,15 @@ final class Nodes {
         return names.stream()
                 .map(name -> Keys.of(name))
                 .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Returns whether the logs that are opened now belong to the start, and not to a new rule. */
+    boolean isLoading() {
+        return isLoading;
+    }
+
+    void endLoading() {
+        isLoading = false;
     }
 
     /** Stops waiting for the channels to reachable nodes, which may not have this bundle. */

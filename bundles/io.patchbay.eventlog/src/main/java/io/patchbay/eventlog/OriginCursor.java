@@ -1,6 +1,8 @@
 package io.patchbay.eventlog;
 
 import io.patchbay.eventlog.Position.Mark;
+import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.support.journal.Range;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,17 +10,21 @@ import java.io.IOException;
 import java.util.NavigableMap;
 
 /**
- * Reads the streams of one origin from a mark, and decides whether events are missing. An event is
- * returned only if it begins exactly at the mark. Confined to the thread of the logs.
+ * Reads the streams of one origin from a mark, and decides whether events are missing. The mark
+ * passes events only if they are returned, or known not to have the key. Confined to the thread of
+ * the logs.
  */
 final class OriginCursor implements AutoCloseable {
     private final LogStorage storage;
     private final long origin;
+    private final int key;
     private final long expectedBytes;
     private Mark mark;
     private long loadedBytes;
     private LogStream.@Nullable Reader reader;
+    private TopicIndex.@Nullable Lookup lookup;
     private @Nullable LogEntry head;
+    private boolean isAtHole;
 
     /** The first mark after the gap at which the cursor stands, or {@code null}. */
     private @Nullable Mark afterGap;
@@ -26,13 +32,18 @@ final class OriginCursor implements AutoCloseable {
     /**
      * Creates a cursor, which reads nothing before {@link #load}.
      *
+     * @param key the {@linkplain TopicKeys key} of the wanted events; others may be returned too
      * @param expectedBytes about how much will be read
      */
-    OriginCursor(LogStorage storage, long origin, Mark mark, long expectedBytes) {
+    OriginCursor(LogStorage storage, long origin, Mark mark, int key, long expectedBytes) {
+        this.key = key;
         this.storage = storage;
         this.origin = origin;
         this.mark = mark;
-        this.expectedBytes = expectedBytes;
+        this.expectedBytes =
+                key == TopicKeys.ANY
+                        ? expectedBytes
+                        : Math.min(expectedBytes, LogStream.PEEK_BYTES);
     }
 
     long origin() {
@@ -57,15 +68,20 @@ final class OriginCursor implements AutoCloseable {
         return afterGap != null;
     }
 
+    /** Returns whether the gap is one that another node could fill. */
+    boolean isAtHole() {
+        return isAtHole;
+    }
+
     /** Moves past the head. */
     void advance(LogEntry consumed) throws IOException {
         mark = new Mark(mark.epoch(), consumed.end());
         load();
     }
 
-    /** Moves to the next event or to the end, across any gaps. */
-    void skipGaps() throws IOException {
-        while (afterGap != null) {
+    /** Moves to the next event or to the end, across gaps. */
+    void skipGaps(boolean includesHoles) throws IOException {
+        while (afterGap != null && (includesHoles || !isAtHole)) {
             mark = afterGap;
             close();
             load();
@@ -76,15 +92,16 @@ final class OriginCursor implements AutoCloseable {
     void load() throws IOException {
         head = null;
         afterGap = null;
+        isAtHole = false;
         NavigableMap<Long, LogStream> streams = storage.streamsOf(origin);
         LogStream stream = streams.get(mark.epoch());
-        while (stream == null || mark.offset() >= stream.end()) {
+        while (stream == null || skipOtherTopics(stream) >= stream.end()) {
             var next = streams.higherEntry(mark.epoch());
             if (next == null) {
                 checkEnd();
                 return;
             }
-            if (!isContinuedBy(next.getValue().id())) {
+            if (!isContinuedBy(next.getValue().id(), stream)) {
                 afterGap = new Mark(next.getKey(), next.getValue().start());
                 return;
             }
@@ -93,6 +110,37 @@ final class OriginCursor implements AutoCloseable {
             mark = new Mark(stream.id().epoch(), stream.id().base());
         }
         readHead(stream);
+    }
+
+    /** Advances the mark within a stream, but not into a hole, and returns its offset. */
+    private long skipOtherTopics(LogStream stream) {
+        long offset = mark.offset();
+        if (key == TopicKeys.ANY
+                || (offset < stream.start()
+                        && !hasMissedNothing(stream.id(), offset, stream.start()))) {
+            return offset;
+        }
+        offset = Math.max(offset, stream.start());
+        if (lookup == null) {
+            lookup = stream.lookUp(key);
+        }
+        Range hole = stream.holeAfter(offset);
+        long limit = hole == null ? stream.end() : hole.start();
+        mark =
+                new Mark(
+                        mark.epoch(),
+                        offset < limit ? Math.min(limit, lookup.next(offset)) : offset);
+        return mark.offset();
+    }
+
+    /**
+     * Returns whether there was no wanted event between two evicted offsets of a stream's lineage.
+     */
+    private boolean hasMissedNothing(StreamId stream, long from, long to) {
+        return from == to
+                || (from < to
+                        && storage.evictedTopicsOf(origin)
+                                .excludes(key, stream.lineage(), from, to));
     }
 
     /**
@@ -107,12 +155,18 @@ final class OriginCursor implements AutoCloseable {
         }
     }
 
-    /** Returns whether there was no event between the mark and the next stream. */
-    private boolean isContinuedBy(StreamId next) {
-        if (mark.equals(Mark.NONE)) {
-            return next.base() == StreamId.BASE_OF_NEW_LOG;
+    /** Returns whether there was no wanted event between the mark and the next stream. */
+    private boolean isContinuedBy(StreamId next, @Nullable LogStream current) {
+        if (next.lineage() <= mark.epoch()) {
+            return hasMissedNothing(next, mark.offset(), next.base());
         }
-        return next.lineage() <= mark.epoch() && next.base() == mark.offset();
+        // An empty disk may follow an orderly stop.
+        boolean hasAllEarlierEvents =
+                mark.equals(Mark.NONE)
+                        || (current != null
+                                && current.isSealed()
+                                && mark.offset() == current.end());
+        return hasAllEarlierEvents && hasMissedNothing(next, StreamId.BASE_OF_NEW_LOG, next.base());
     }
 
     private void readHead(LogStream stream) throws IOException {
@@ -123,21 +177,20 @@ final class OriginCursor implements AutoCloseable {
         if (reader == null) {
             reader = stream.read(mark.offset(), expectedBytes);
         }
-        LogEntry entry = reader.nextIfValid();
-        if (entry != null && entry.offset() == mark.offset()) {
+        JournalRecord record = reader.recordAt(mark.offset());
+        LogEntry entry = record == null ? null : stream.decode(record);
+        if (entry != null) {
             head = entry;
             loadedBytes += entry.size();
             if (entry.size() > LogStream.READ_BYTES) {
                 close(); // releases the buffer, which has grown to the size of the event
             }
         } else {
-            long nextSegment =
-                    stream.segmentStarts().stream()
-                            .filter(start -> start > mark.offset())
-                            .findFirst()
-                            .orElse(stream.end());
-            afterGap = new Mark(mark.epoch(), nextSegment);
-            loadedBytes += nextSegment - mark.offset(); // a forged header can claim that much
+            if (stream.holeAt(mark.offset()) == null) {
+                loadedBytes += LogStream.MAX_SEGMENT_BYTES; // the scan, or a forged header
+            }
+            afterGap = new Mark(mark.epoch(), stream.resumeAfter(mark.offset()));
+            isAtHole = stream.holeAt(mark.offset()) != null;
             close();
         }
     }
@@ -159,6 +212,7 @@ final class OriginCursor implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        lookup = null;
         if (reader != null) {
             reader.close();
             reader = null;

@@ -3,6 +3,8 @@ package io.patchbay.eventlog;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
+import io.patchbay.eventlog.ReplicationMessage.Receipt;
+import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.wamp.Uri;
 
@@ -15,11 +17,16 @@ import java.util.Map;
 
 /**
  * Another node and the channel to it. Each log has at most one request and one response in flight
- * per direction, which bounds the channel's queue. Confined to the thread of the logs, except for
- * the channel callbacks.
+ * per direction, and large responses share a window, which bounds the channel's queue. Confined to
+ * the thread of the logs, except for the channel callbacks.
  */
 final class Peer implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
+
+    /** The size up to which a response needs no window, so that a backlog delays no other log. */
+    static final int SMALL_RESPONSE_BYTES = 16 << 10;
+
+    private static final int WINDOW_BYTES = 4 << 20;
 
     private final ClusterChannel channel;
     private final String name;
@@ -30,6 +37,7 @@ final class Peer implements ConnectionHandler {
     private final Map<Long, Fetch> fetches = new HashMap<>();
 
     private long lastFetchId;
+    private long bytesInFlight;
 
     /** Receives the input of the channel on its event loop. */
     interface Listener {
@@ -63,6 +71,32 @@ final class Peer implements ConnectionHandler {
 
     int maxMessageBytes() {
         return channel.maxMessageBytes();
+    }
+
+    boolean isWindowOpen() {
+        return bytesInFlight < WINDOW_BYTES;
+    }
+
+    /** Answers the request for a log. */
+    void respond(Records response) {
+        long bytes = response.bytes();
+        bytesInFlight += bytes > SMALL_RESPONSE_BYTES ? bytes : 0;
+        fetches.remove(response.log());
+        send(response);
+    }
+
+    void sendReceipt(Records response) {
+        long bytes = response.bytes();
+        if (bytes > SMALL_RESPONSE_BYTES) {
+            send(new Receipt(response.log(), bytes));
+        }
+    }
+
+    /** Returns whether the receipt has opened the window. */
+    boolean onReceipt(Receipt receipt) {
+        boolean wasOpen = isWindowOpen();
+        bytesInFlight -= receipt.bytes();
+        return !wasOpen && isWindowOpen();
     }
 
     void send(ReplicationMessage message) {

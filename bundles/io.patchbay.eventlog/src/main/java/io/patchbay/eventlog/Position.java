@@ -89,6 +89,17 @@ record Position(long log, SortedMap<Long, Mark> marks) {
         return new Position(log, advanced);
     }
 
+    /** Returns a copy whose marks are at least those of another position in the same streams. */
+    Position advancedTo(Position other) {
+        var advanced = new TreeMap<>(marks);
+        advanced.replaceAll(
+                (origin, mark) -> {
+                    Mark later = other.marks.getOrDefault(origin, mark);
+                    return later.epoch == mark.epoch && later.offset > mark.offset ? later : mark;
+                });
+        return new Position(log, advanced);
+    }
+
     /** Returns a copy with {@link Mark#NOT_RECORDING} for the members that have no mark. */
     Position including(Set<Long> members) {
         var completed = new TreeMap<>(marks);

@@ -37,10 +37,6 @@ record StreamId(long origin, long epoch, long lineage, long base, long salt) {
         return new StreamId(origin, epoch + 1, epoch + 1, BASE_AFTER_LOSS, 0);
     }
 
-    boolean marksRemoval() {
-        return base == BASE_AFTER_LOSS && salt == 0;
-    }
-
     /** Parses a {@link #directoryName}, or returns empty for another file. */
     static Optional<StreamId> parse(String name) {
         if (!NAME.matcher(name).matches()) {

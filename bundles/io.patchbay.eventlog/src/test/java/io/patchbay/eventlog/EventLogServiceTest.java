@@ -32,7 +32,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -177,7 +176,7 @@ class EventLogServiceTest {
     void reportsOneGapForRemovedNodeThatAcknowledgedInIsolation(boolean missesRemoval) {
         startCluster(2, 100, true);
         publish(a, 1);
-        a.stop();
+        a.kill();
         a.start();
         publish(a, 2);
         a.stop();
@@ -270,11 +269,9 @@ class EventLogServiceTest {
     @Test
     void reportsNoGapForInterruptedWrite() throws IOException {
         startCluster(1, 100, true);
-        publish(a, 1, 2);
+        publish(a, 1);
         a.kill();
-        try (var file = FileChannel.open(a.segments().getFirst(), StandardOpenOption.WRITE)) {
-            file.truncate(file.size() - 10);
-        }
+        Files.write(a.segments().getFirst(), new byte[5], StandardOpenOption.APPEND);
         cluster.heal();
         publish(a, 3);
 
@@ -362,7 +359,7 @@ class EventLogServiceTest {
                         .orElseThrow();
 
         var neverSent = new Copy(stream, 50, false);
-        a.receive(new Fetch(Keys.ofLog(LOG), 1, true, List.of(), List.of(neverSent)), b);
+        a.receive(new Fetch(Keys.ofLog(LOG), 1, true, List.of(), List.of(neverSent), List.of()), b);
         cluster.heal();
 
         assertThat(readUntilGap(a, start)).containsExactly(1L, 2L);

@@ -2,9 +2,12 @@ package io.patchbay.eventlog;
 
 import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
+import io.patchbay.eventlog.ReplicationMessage.Hole;
+import io.patchbay.eventlog.ReplicationMessage.Receipt;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.cluster.UnknownData;
 import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.support.journal.Range;
 import io.patchbay.testsupport.ClusterCodecContract;
 import io.patchbay.wamp.format.ByteSink;
 
@@ -28,12 +31,28 @@ class ReplicationCompatibilityTest extends ClusterCodecContract {
         var sink = new ByteSink();
         LogEntry.encode(
                 sink, STREAM, 5, 6, new LoggedEvent(7, 8, SimulatedCluster.TOPIC, new byte[] {9}));
-        var chunk = new Chunk(STREAM, 3, true, List.of(Arrays.copyOf(sink.array(), sink.length())));
+        var chunk =
+                new Chunk(
+                        STREAM,
+                        3,
+                        3,
+                        true,
+                        List.of(Arrays.copyOf(sink.array(), sink.length())),
+                        new byte[] {1});
         return Map.of(
                 "fetch",
-                        new Fetch(LOG, 1, true, List.of(2L), List.of(new Copy(STREAM, 3, false)))
-                                .encode(),
-                "records", new Records(LOG, 1, true, List.of(chunk)).encode());
+                new Fetch(
+                                LOG,
+                                1,
+                                true,
+                                List.of(2L),
+                                List.of(new Copy(STREAM, 3, false)),
+                                List.of(new Hole(STREAM, new Range(1, 2))))
+                        .encode(),
+                "receipt",
+                new Receipt(LOG, 1).encode(),
+                "records",
+                new Records(LOG, 1, 2, List.of(chunk)).encode());
     }
 
     @Override

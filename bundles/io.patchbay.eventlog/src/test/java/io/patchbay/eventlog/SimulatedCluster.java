@@ -39,23 +39,45 @@ final class SimulatedCluster implements AutoCloseable {
     static final Uri TOPIC = Uri.of("com.example.orders");
     static final LogId LOG = new LogId(Uri.of("shop"), 0, MatchPolicy.EXACT, TOPIC);
 
-    static final EventReader EVERYTHING =
-            new EventReader() {
-                @Override
-                public boolean accepts(LoggedEvent event) {
-                    return true;
-                }
+    /** Accepts the events of a pattern, and counts all that it is offered. */
+    static final class TopicReader implements EventReader {
+        final MatchPolicy match;
+        final Uri pattern;
+        int examined;
 
-                @Override
-                public boolean tryReserve(long bytes) {
-                    return true;
-                }
-            };
+        TopicReader(MatchPolicy match, Uri pattern) {
+            this.match = match;
+            this.pattern = pattern;
+        }
+
+        @Override
+        public boolean accepts(LoggedEvent event) {
+            examined++;
+            return match.matches(pattern, event.topic());
+        }
+
+        @Override
+        public boolean tryReserve(long bytes) {
+            return true;
+        }
+    }
+
+    /** Returns a rule that covers {@link #TOPIC} and its siblings. */
+    static HistoryRule prefixRule(int maxEvents, long maxBytes) {
+        return new HistoryRule(
+                MatchPolicy.PREFIX,
+                Uri.of("com.example."),
+                maxEvents,
+                maxBytes,
+                Duration.ZERO,
+                false);
+    }
 
     final List<SimulatedNode> nodes = new ArrayList<>();
     final MemoryStore store = new MemoryStore();
     final Set<String> removedNodes = new HashSet<>();
     final HistoryRule rule;
+    final LogId log;
     private final Map<Set<SimulatedNode>, InMemoryChannel> channels = new HashMap<>();
     private final Path root;
     private int directories;
@@ -64,10 +86,17 @@ final class SimulatedCluster implements AutoCloseable {
     private long clockReadings;
 
     SimulatedCluster(Path root, int size, int maxEvents, boolean isDurable) {
-        this.root = root;
-        this.rule =
+        this(
+                root,
+                size,
                 new HistoryRule(
-                        MatchPolicy.EXACT, TOPIC, maxEvents, 1 << 20, Duration.ZERO, isDurable);
+                        MatchPolicy.EXACT, TOPIC, maxEvents, 1 << 20, Duration.ZERO, isDurable));
+    }
+
+    SimulatedCluster(Path root, int size, HistoryRule rule) {
+        this.root = root;
+        this.rule = rule;
+        this.log = new LogId(LOG.realm(), 0, rule.match(), rule.uri());
         ManualLoop.group(size)
                 .forEach(loop -> nodes.add(new SimulatedNode("n" + nodes.size(), loop)));
         heal();
@@ -117,7 +146,7 @@ final class SimulatedCluster implements AutoCloseable {
             this.loop = loop;
         }
 
-        private Path newDirectory() {
+        Path newDirectory() {
             return root.resolve("disk" + directories++);
         }
 
@@ -144,8 +173,8 @@ final class SimulatedCluster implements AutoCloseable {
         }
 
         void loadLogs() {
-            service.open(LOG, rule);
-            service.retainOnly(Set.of(LOG));
+            service.open(log, rule);
+            service.retainOnly(Set.of(log));
         }
 
         void linkAll() {
@@ -260,7 +289,9 @@ final class SimulatedCluster implements AutoCloseable {
 
         /** Returns the directories of the streams. */
         List<Path> streams() throws IOException {
-            return LogDirectory.list(new LogDirectory(directory).of(Keys.ofLog(LOG)));
+            return LogDirectory.list(new LogDirectory(directory).of(Keys.ofLog(log))).stream()
+                    .filter(Files::isDirectory)
+                    .toList();
         }
 
         void loseDisk() {
@@ -269,13 +300,17 @@ final class SimulatedCluster implements AutoCloseable {
         }
 
         CompletableFuture<Void> publish(long publication, byte[] body) {
-            return whileAlive(service.append(List.of(LOG), publication, TOPIC, body));
+            return publish(TOPIC, publication, body);
+        }
+
+        CompletableFuture<Void> publish(Uri topic, long publication, byte[] body) {
+            return whileAlive(service.append(List.of(log), publication, topic, body));
         }
 
         CompletableFuture<EventPage> read(String position, int limit, SubscriptionName name) {
             var request =
                     new ReadRequest(
-                            List.of(LOG),
+                            List.of(log),
                             MatchPolicy.EXACT,
                             TOPIC,
                             position,
@@ -284,7 +319,26 @@ final class SimulatedCluster implements AutoCloseable {
                             Duration.ZERO,
                             name,
                             RealmQuotas.NONE);
-            return whileAlive(service.read(request, EVERYTHING));
+            return whileAlive(service.read(request, new TopicReader(MatchPolicy.EXACT, TOPIC)));
+        }
+
+        CompletableFuture<EventPage> read(String position, TopicReader reader, Duration wait) {
+            return service.read(
+                    new ReadRequest(
+                            List.of(log),
+                            reader.match,
+                            reader.pattern,
+                            position,
+                            null,
+                            1000,
+                            wait,
+                            null,
+                            RealmQuotas.NONE),
+                    reader);
+        }
+
+        boolean isReady() {
+            return service.unmetCondition().isEmpty();
         }
 
         /** A killed service still runs its queued tasks, but a killed process would not answer. */

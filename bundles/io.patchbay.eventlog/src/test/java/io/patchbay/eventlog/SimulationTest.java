@@ -8,6 +8,7 @@ import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.history.ReadRequest;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.io.TempDir;
@@ -35,12 +36,16 @@ class SimulationTest {
     private static final int STEPS = 1500;
 
     enum Scenario {
-        /** One node at a time stops or is killed. A publisher's order holds even if it moves. */
+        /** One node at a time stops or is killed. */
         ROLLING_RESTARTS(false),
         /** Any number of nodes and links fail, but no data is lost. */
         PARTITIONS(false),
+        /** The files of one node are damaged, once the others have their events. */
+        DAMAGED_MINORITY(false),
+        /** Each node is stopped and replaced as soon as the previous one is ready. */
+        REPLACEMENTS(false),
         SHORT_RETENTION(true),
-        /** Machines crash without having synced, and disks are replaced. */
+        /** Machines crash without having synced, files are damaged, and disks are replaced. */
         DATA_LOSS(true);
 
         final boolean allowsGaps;
@@ -59,7 +64,9 @@ class SimulationTest {
         for (int seed = 0; seed < Integer.getInteger("simulation.seeds", 4); seed++) {
             Path directory = Files.createDirectory(root.resolve("seed" + seed));
             int maxEvents = scenario == Scenario.SHORT_RETENTION ? 15 : STEPS;
-            try (var cluster = new SimulatedCluster(directory, 3, maxEvents, false)) {
+            try (var cluster =
+                    new SimulatedCluster(
+                            directory, 3, SimulatedCluster.prefixRule(maxEvents, 1 << 20))) {
                 var run = new Run(scenario, seed, cluster);
                 run.run();
                 gaps += run.gaps;
@@ -91,7 +98,7 @@ class SimulationTest {
         final List<Event> events = new ArrayList<>();
 
         final List<Reader> readers = new ArrayList<>();
-        CompletableFuture<?> lastOfMovingPublisher = CompletableFuture.allOf();
+
         int gaps;
         int checked;
 
@@ -145,17 +152,54 @@ class SimulationTest {
         }
 
         void publish(SimulatedNode node) {
-            boolean isMoving =
-                    scenario == Scenario.ROLLING_RESTARTS && lastOfMovingPublisher.isDone();
-            var event = new Event(isMoving ? this : node.service);
-            CompletableFuture<Void> acknowledged =
-                    node.publish(events.size(), new byte[random.nextInt(2000)])
-                            .thenRun(() -> event.isAcknowledged = true);
+            if (random.nextBoolean()) {
+                node.publish(Uri.of("com.example.other"), -1, new byte[random.nextInt(2000)]);
+            }
+            var event = new Event(node.service);
+            node.publish(events.size(), new byte[random.nextInt(2000)])
+                    .thenRun(() -> event.isAcknowledged = true);
             events.add(event);
-            lastOfMovingPublisher = isMoving ? acknowledged : lastOfMovingPublisher;
+        }
+
+        void damage(SimulatedNode node) throws IOException {
+            List<Path> files = node.segments();
+            if (!files.isEmpty()) {
+                FileFault.values()[random.nextInt(FileFault.values().length)].apply(
+                        files.get(random.nextInt(files.size())));
+            }
+        }
+
+        void replace(SimulatedNode node) {
+            node.stop();
+            cluster.advance(Duration.ofMillis(100));
+            node.directory = node.newDirectory();
+            node.start();
+            node.linkAll();
+            for (int steps = 0; !node.isReady(); steps++) {
+                assertThat(steps).as("%s: steps until ready", name).isLessThan(STEPS);
+                randomNode().loop.step();
+            }
         }
 
         void injectFault(SimulatedNode node) throws IOException {
+            switch (scenario) {
+                case REPLACEMENTS -> replace(node);
+                case DAMAGED_MINORITY -> {
+                    cluster.settle();
+                    if (random.nextBoolean()) {
+                        node.kill();
+                        damage(node);
+                        cluster.heal();
+                    } else {
+                        damage(node);
+                        cluster.advance(Duration.ofSeconds(15));
+                    }
+                }
+                default -> injectOutage(node);
+            }
+        }
+
+        void injectOutage(SimulatedNode node) throws IOException {
             if (scenario == Scenario.ROLLING_RESTARTS) {
                 cluster.heal();
                 publish(node); // dies with the node, or is in some of the copies
@@ -163,7 +207,7 @@ class SimulationTest {
                     node.loop.step();
                 }
             }
-            int kinds = scenario == Scenario.DATA_LOSS ? 8 : 6;
+            int kinds = scenario == Scenario.DATA_LOSS ? 9 : 6;
             switch (random.nextInt(scenario == Scenario.ROLLING_RESTARTS ? 2 : kinds)) {
                 case 0 -> node.stop();
                 case 1 -> node.kill();
@@ -171,6 +215,7 @@ class SimulationTest {
                 case 4 -> node.stall(randomNode());
                 case 5 -> node.linkAll();
                 case 6 -> node.losePower();
+                case 7 -> damage(node);
                 default -> {
                     cluster.advance(Duration.ofMillis(100));
                     node.loseDisk();

@@ -30,6 +30,9 @@ public enum ProblemKind {
 
     /** The files of an event log have failed. Subject: the realm and the history rule. */
     HISTORY_UNWRITABLE(Severity.ERROR, "free disk space or repair the disk"),
+    /** An event log acknowledges nothing until it reaches another node. Subject: as above. */
+    HISTORY_ISOLATED(Severity.ERROR, "start another node, or forget those that will not return"),
+
     /** Acknowledged data is corrupt or missing on this node. Subject: its kind and owner. */
     DATA_DAMAGED(Severity.ERROR, "check the disk, and start the nodes that have another copy"),
 

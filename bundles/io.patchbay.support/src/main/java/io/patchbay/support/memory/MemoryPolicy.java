@@ -22,13 +22,16 @@ public enum MemoryPolicy {
     STORED_RECORDS(Kind.RESIDENT, 1, 4),
 
     /** The cached decisions of dynamic authorizers. */
-    AUTHORIZER_CACHE(Kind.RESIDENT, 1, 64),
+    AUTHORIZER_CACHE(Kind.RESIDENT, 1, 128),
 
     /** The cached responses of all gateway routes. */
     RESPONSE_CACHE(Kind.RESIDENT, 1, 64),
 
     /** The rate limit buckets of all gateway routes. */
     RATE_LIMIT_BUCKETS(Kind.RESIDENT, 1, 64),
+
+    /** The parts of the topic indexes of all event logs that are not on disk. */
+    HISTORY_INDEX(Kind.RESIDENT, 1, 80, 0, mib(32)),
 
     /** The commits that wait for the disk. Each holds its values twice. */
     STORE_WRITE_QUEUE(Kind.RESIDENT, 1, 64),
