@@ -113,6 +113,7 @@ public final class BridgeComponent
         this.replicator =
                 new QueueReplicator(
                         settings.directory().resolve("_replicas"),
+                        specs::realmOf,
                         formats,
                         settings.failoverTimeout(),
                         diskLoop);

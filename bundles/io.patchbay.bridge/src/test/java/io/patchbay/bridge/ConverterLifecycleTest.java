@@ -73,6 +73,7 @@ class ConverterLifecycleTest {
         var replicator =
                 new QueueReplicator(
                         directory.resolve("_replicas"),
+                        mapping -> "shop",
                         NO_FORMATS,
                         Duration.ofSeconds(5),
                         diskLoop);

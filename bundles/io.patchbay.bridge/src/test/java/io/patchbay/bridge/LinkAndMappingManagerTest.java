@@ -98,7 +98,12 @@ class LinkAndMappingManagerTest {
                         () -> origin,
                         Map.of("node", "patchbay"),
                         shardAssignment,
-                        new QueueReplicator(replicas, NO_FORMATS, Duration.ofSeconds(5), diskLoop),
+                        new QueueReplicator(
+                                replicas,
+                                mapping -> "shop",
+                                NO_FORMATS,
+                                Duration.ofSeconds(5),
+                                diskLoop),
                         new ConverterRegistry(directory, settings -> settings, () -> timeout));
         bridges = new LinkAndMappingManager(context, settings -> settings, () -> timeout);
         bridges.addConnector("list", new ListConnector(), Map.of());

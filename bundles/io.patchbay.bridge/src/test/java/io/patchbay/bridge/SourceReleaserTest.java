@@ -81,7 +81,12 @@ class SourceReleaserTest {
                         () -> "origin",
                         Map.of(),
                         shardAssignment,
-                        new QueueReplicator(directory.resolve("_r"), NO_FORMATS, timeout, diskLoop),
+                        new QueueReplicator(
+                                directory.resolve("_r"),
+                                mapping -> "shop",
+                                NO_FORMATS,
+                                timeout,
+                                diskLoop),
                         new ConverterRegistry(directory, settings -> settings, () -> timeout));
         bridges = new LinkAndMappingManager(context, settings -> settings, () -> timeout);
         bridges.addConnector("sessions", new SessionConnector(), Map.of());

@@ -12,6 +12,7 @@ import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.spec.Declaration;
 import io.patchbay.support.spec.SpecRepository;
 
@@ -225,6 +226,15 @@ public final class BridgeSpecRepository {
     /** Returns the mappings with their stored paused flags applied. */
     public synchronized Collection<MappingSpec> mappings() {
         return mappings.all().values().stream().map(this::applyPauseOverride).toList();
+    }
+
+    /** Returns the realm of a mapping, or an empty string if the mapping is unknown. */
+    public String realmOf(String mapping) {
+        return mappings().stream()
+                .filter(spec -> spec.name().equals(mapping))
+                .map(spec -> spec.dataOwner(DataOwner.Kind.QUEUE).realm())
+                .findFirst()
+                .orElse("");
     }
 
     public MappingSpec requireMapping(String name) {

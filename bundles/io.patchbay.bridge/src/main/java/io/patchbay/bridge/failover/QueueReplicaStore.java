@@ -3,6 +3,7 @@ package io.patchbay.bridge.failover;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.bridge.queue.OutboxReplica;
+import io.patchbay.support.journal.DataOwner;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -27,10 +29,12 @@ final class QueueReplicaStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueReplicaStore.class);
 
     private final Path directory;
+    private final UnaryOperator<String> realms;
     private final Map<QueueId, QueueReplica> replicas = new ConcurrentHashMap<>();
 
     /** Opens the existing replicas. */
-    QueueReplicaStore(Path directory, long now) {
+    QueueReplicaStore(Path directory, UnaryOperator<String> realms, long now) {
+        this.realms = realms;
         this.directory = directory;
         for (Path mapping : list(directory)) {
             for (Path replica : list(mapping)) {
@@ -79,11 +83,18 @@ final class QueueReplicaStore implements AutoCloseable {
     QueueReplica open(QueueId queue, long now) throws IOException {
         QueueReplica replica = replicas.get(queue);
         if (replica == null) {
-            var outbox = new OutboxReplica(directoryOf(queue), queue.journalId());
+            var outbox = openFiles(queue);
             replica = new QueueReplica(queue, outbox, now);
             replicas.put(queue, replica);
         }
         return replica;
+    }
+
+    private OutboxReplica openFiles(QueueId queue) throws IOException {
+        var owner =
+                new DataOwner(
+                        DataOwner.Kind.QUEUE_COPY, realms.apply(queue.mapping()), queue.mapping());
+        return new OutboxReplica(directoryOf(queue), owner, queue.journalId());
     }
 
     /** Reopens the files of an existing replica, which reject writes after an error. */
@@ -91,7 +102,7 @@ final class QueueReplicaStore implements AutoCloseable {
         QueueReplica replica = replicas.get(queue);
         if (replica != null) {
             OutboxReplica failed = replica.outbox;
-            replica.outbox = new OutboxReplica(directoryOf(queue), queue.journalId());
+            replica.outbox = openFiles(queue);
             failed.close();
         }
     }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 
 /**
  * Replicates each local queue to one other node, and takes over the queues that this node follows
@@ -108,18 +109,20 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
      * Opens the existing replicas.
      *
      * @param directory the replica directory
+     * @param realms returns the realm of a mapping, or an empty string if it is unknown
      * @param failoverTimeout how long a node must be unreachable before its queues are taken over;
      *     zero disables replication
      * @param loop an executor that may block on disk I/O
      */
     public QueueReplicator(
             Path directory,
+            UnaryOperator<String> realms,
             FormatLookup formats,
             Duration failoverTimeout,
             EventLoopExecutor loop) {
         this.loop = loop;
         this.isEnabled = !failoverTimeout.isZero();
-        this.replicas = new QueueReplicaStore(directory, loop.nanoTime());
+        this.replicas = new QueueReplicaStore(directory, realms, loop.nanoTime());
         var codec = new QueuedEventCodec(formats);
         this.follower =
                 new QueueFollower(

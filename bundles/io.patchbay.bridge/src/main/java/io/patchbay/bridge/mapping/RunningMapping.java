@@ -13,6 +13,7 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
@@ -84,7 +85,9 @@ public abstract class RunningMapping implements AutoCloseable {
                 shared != null
                         ? shared
                         : new DeadLetterQueue(
-                                directory().resolve("dead-letters"), spec.deadLetters().bytesMax());
+                                directory().resolve("dead-letters"),
+                                spec.dataOwner(DataOwner.Kind.DEAD_LETTERS),
+                                spec.deadLetters().bytesMax());
         this.thread =
                 Thread.ofPlatform().name("bridge-" + spec.name()).daemon().unstarted(this::run);
     }

@@ -23,6 +23,7 @@ import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.json.Json;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -203,7 +204,11 @@ public final class OutboundMapping extends RunningMapping {
 
     private Outbox openOutbox() throws IOException {
         return spec().delivery().isAtLeastOnce()
-                ? new DurableOutbox(queueDirectory(), context.formats(), stats)
+                ? new DurableOutbox(
+                        queueDirectory(),
+                        spec().dataOwner(DataOwner.Kind.QUEUE),
+                        context.formats(),
+                        stats)
                 : new MemoryOutbox();
     }
 
@@ -318,7 +323,11 @@ public final class OutboundMapping extends RunningMapping {
 
     @Override
     public long remainingEvents() throws IOException {
-        try (var queue = new DurableOutbox(queueDirectory(), context.formats())) {
+        try (var queue =
+                new DurableOutbox(
+                        queueDirectory(),
+                        spec().dataOwner(DataOwner.Kind.QUEUE),
+                        context.formats())) {
             return super.remainingEvents() + queue.size();
         }
     }

@@ -43,6 +43,7 @@ public final class DeadLetterQueue implements AutoCloseable {
     private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
 
     private final Path directory;
+    private final DataOwner owner;
     private final long limitBytes;
     private Journal journal;
     private boolean hasFailed;
@@ -60,8 +61,9 @@ public final class DeadLetterQueue implements AutoCloseable {
      *
      * @param limitBytes the maximum total size of the entries
      */
-    public DeadLetterQueue(Path directory, long limitBytes) throws IOException {
+    public DeadLetterQueue(Path directory, DataOwner owner, long limitBytes) throws IOException {
         this.directory = directory;
+        this.owner = owner;
         this.limitBytes = limitBytes;
         this.journal = open();
         try (var reader = new JournalReader(journal, journal.start())) {
@@ -83,11 +85,7 @@ public final class DeadLetterQueue implements AutoCloseable {
     }
 
     private Journal open() throws IOException {
-        return Journal.open(
-                directory,
-                Math.max(1, limitBytes / 8),
-                new DataOwner(
-                        DataOwner.Kind.DEAD_LETTERS, "", String.valueOf(directory.getFileName())));
+        return Journal.open(directory, Math.max(1, limitBytes / 8), owner);
     }
 
     private void apply(JournalRecord entry) {

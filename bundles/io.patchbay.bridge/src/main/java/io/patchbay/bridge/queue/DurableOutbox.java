@@ -52,8 +52,8 @@ public final class DurableOutbox implements Outbox {
     private boolean isClosed;
     private volatile Runnable onChange = () -> {};
 
-    public DurableOutbox(Path directory, FormatLookup formats) throws IOException {
-        this(directory, formats, new MappingStats());
+    public DurableOutbox(Path directory, DataOwner owner, FormatLookup formats) throws IOException {
+        this(directory, owner, formats, new MappingStats());
     }
 
     /**
@@ -61,21 +61,21 @@ public final class DurableOutbox implements Outbox {
      *
      * @param stats counts the events that are recovered, returned or lost to damage
      */
-    public DurableOutbox(Path directory, FormatLookup formats, MappingStats stats)
+    public DurableOutbox(Path directory, DataOwner owner, FormatLookup formats, MappingStats stats)
             throws IOException {
-        this(directory, formats, stats, SEGMENT_BYTES);
+        this(directory, owner, formats, stats, SEGMENT_BYTES);
     }
 
-    DurableOutbox(Path directory, FormatLookup formats, MappingStats stats, long segmentBytes)
+    DurableOutbox(
+            Path directory,
+            DataOwner owner,
+            FormatLookup formats,
+            MappingStats stats,
+            long segmentBytes)
             throws IOException {
         this.directory = directory;
         this.stats = stats;
-        this.journal =
-                Journal.open(
-                        directory,
-                        segmentBytes,
-                        new DataOwner(
-                                DataOwner.Kind.QUEUE, "", String.valueOf(directory.getFileName())));
+        this.journal = Journal.open(directory, segmentBytes, owner);
         this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal);
         this.inFlight = new InFlightEntries(checkpoint.position());
         this.encoder = new QueuedEventCodec(formats);

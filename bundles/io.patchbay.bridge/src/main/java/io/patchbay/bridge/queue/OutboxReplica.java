@@ -36,19 +36,13 @@ public final class OutboxReplica implements AutoCloseable {
      *
      * @param journalId the ID of the leader's journal
      */
-    public OutboxReplica(Path directory, long journalId) throws IOException {
-        this(directory, journalId, SEGMENT_BYTES);
+    public OutboxReplica(Path directory, DataOwner owner, long journalId) throws IOException {
+        this(directory, owner, journalId, SEGMENT_BYTES);
     }
 
-    OutboxReplica(Path directory, long journalId, long segmentBytes) throws IOException {
-        this.journal =
-                Journal.open(
-                        directory,
-                        segmentBytes,
-                        new DataOwner(
-                                DataOwner.Kind.QUEUE_COPY,
-                                "",
-                                String.valueOf(directory.getFileName())));
+    OutboxReplica(Path directory, DataOwner owner, long journalId, long segmentBytes)
+            throws IOException {
+        this.journal = Journal.open(directory, segmentBytes, owner);
         this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal, journalId);
         journal.deleteBefore(checkpoint.position());
         nextPosition = journal.end();

@@ -6,6 +6,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.JsonValues;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
@@ -184,6 +185,14 @@ public record MappingSpec(
 
     private static Duration nonZero(Duration duration) {
         return duration.isZero() ? Duration.ofMillis(1) : duration;
+    }
+
+    /** Returns the owner of this mapping's stored data of a kind. */
+    public DataOwner dataOwner(DataOwner.Kind kind) {
+        return new DataOwner(
+                kind,
+                match != null ? match.realm() : String.valueOf(action.getOrDefault("realm", "")),
+                name);
     }
 
     /** Returns a copy with the given paused flag. */

@@ -7,6 +7,7 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A simulated cluster with one mapping to one broker. It uses real files and a manual clock. */
 final class SimulatedCluster {
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
     static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String MAPPING = "orders";
@@ -65,9 +67,13 @@ final class SimulatedCluster {
             Path queue = nodeDirectory.resolve("queue");
             replicator =
                     new QueueReplicator(
-                            nodeDirectory.resolve("replicas"), NO_FORMATS, FAILOVER_TIMEOUT, loop);
+                            nodeDirectory.resolve("replicas"),
+                            mapping -> "shop",
+                            NO_FORMATS,
+                            FAILOVER_TIMEOUT,
+                            loop);
             replicator.connect(this);
-            outbox = new DurableOutbox(queue, NO_FORMATS);
+            outbox = new DurableOutbox(queue, OWNER, NO_FORMATS);
             replication = replicator.replicate(MAPPING, outbox, queue, this::takeOver);
         }
 

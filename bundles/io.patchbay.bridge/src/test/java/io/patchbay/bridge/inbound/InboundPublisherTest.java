@@ -22,6 +22,7 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.serializer.json.JsonSerializer;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
@@ -48,6 +49,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 class InboundPublisherTest {
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
     private static final FormatLookup FORMATS = name -> Optional.of(new JsonSerializer());
 
     private static final Map<String, Object> PUBLISH =
@@ -96,7 +98,7 @@ class InboundPublisherTest {
                                 loopDetector,
                                 FORMATS,
                                 stats));
-        deadLetters = new DeadLetterQueue(directory, 1 << 20);
+        deadLetters = new DeadLetterQueue(directory, OWNER, 1 << 20);
         publisher =
                 new InboundPublisher(
                         converter,

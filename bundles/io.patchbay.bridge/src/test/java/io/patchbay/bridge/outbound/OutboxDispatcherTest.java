@@ -24,6 +24,7 @@ import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
@@ -58,6 +59,7 @@ import java.util.stream.IntStream;
 
 /** Tests the dispatcher with stub sinks and real queues. */
 class OutboxDispatcherTest {
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
     private static final FormatLookup NO_FORMATS = name -> Optional.empty();
     private static final DeliveryPolicy POLICY =
             new DeliveryPolicy(
@@ -75,8 +77,8 @@ class OutboxDispatcherTest {
 
     @BeforeEach
     void open() throws IOException {
-        outbox = new DurableOutbox(directory.resolve("queue"), NO_FORMATS, stats);
-        deadLetters = new DeadLetterQueue(directory.resolve("dead"), 1 << 20);
+        outbox = new DurableOutbox(directory.resolve("queue"), OWNER, NO_FORMATS, stats);
+        deadLetters = new DeadLetterQueue(directory.resolve("dead"), OWNER, 1 << 20);
     }
 
     @AfterEach

@@ -13,6 +13,7 @@ import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -32,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
 class OutboxWriterTest {
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
     private static final String TOPIC = "com.example.topic";
     private static final int CAPACITY_BYTES = 10_000;
 
@@ -43,7 +45,7 @@ class OutboxWriterTest {
 
     @BeforeEach
     void open() throws IOException {
-        outbox = new DurableOutbox(directory, name -> Optional.empty());
+        outbox = new DurableOutbox(directory, OWNER, name -> Optional.empty());
     }
 
     @AfterEach

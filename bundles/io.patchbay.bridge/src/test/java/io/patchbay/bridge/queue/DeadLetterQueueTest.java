@@ -3,6 +3,7 @@ package io.patchbay.bridge.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Journal;
 
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 class DeadLetterQueueTest {
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
     private static final long LIMIT = 1 << 20;
 
     @TempDir Path directory;
@@ -31,26 +33,26 @@ class DeadLetterQueueTest {
 
     @Test
     void persistsEntriesUntilRemoved() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
             queue.add(deadLetters(3, 10));
             assertThat(causes(queue)).containsExactly("cause 0", "cause 1", "cause 2");
 
             assertThat(queue.remove(List.of(queue.ids().get(1), 4711L))).isEqualTo(1);
         }
 
-        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
             assertThat(causes(queue)).containsExactly("cause 0", "cause 2");
             queue.remove(queue.ids());
         }
 
-        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
             assertThat(queue.size()).isZero();
         }
     }
 
     @Test
     void paginatesEntries() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
             queue.add(deadLetters(5, 10));
 
             List<DeadLetter> first = queue.list(-1, 2);
@@ -62,7 +64,7 @@ class DeadLetterQueueTest {
 
     @Test
     void evictsOldestEntriesAtSizeLimit() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, 10_000)) {
+        try (var queue = new DeadLetterQueue(directory, OWNER, 10_000)) {
             for (int i = 0; i < 10; i++) {
                 queue.add(deadLetters(5, 1000));
             }
@@ -75,7 +77,7 @@ class DeadLetterQueueTest {
 
     @Test
     void recoversFromFailedWrite() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
             queue.add(deadLetters(1, 10));
             Thread.currentThread().interrupt(); // closes the file
             assertThatThrownBy(() -> queue.add(deadLetters(5, 10))).isInstanceOf(IOException.class);
@@ -90,7 +92,7 @@ class DeadLetterQueueTest {
 
     @Test
     void oversizedEntryKeepsItsCauseAndEvictsNoOthers(@TempDir Path folder) throws IOException {
-        try (var queue = new DeadLetterQueue(folder, 1000)) {
+        try (var queue = new DeadLetterQueue(folder, OWNER, 1000)) {
             queue.add(
                     List.of(
                             DeadLetter.of("small", new byte[10]),
@@ -105,7 +107,7 @@ class DeadLetterQueueTest {
 
     @Test
     void countsEntryDamagedWhileOpen(@TempDir Path folder) throws IOException {
-        try (var queue = new DeadLetterQueue(folder, 1 << 20)) {
+        try (var queue = new DeadLetterQueue(folder, OWNER, 1 << 20)) {
             queue.add(
                     List.of(
                             DeadLetter.of("damaged", new byte[10]),

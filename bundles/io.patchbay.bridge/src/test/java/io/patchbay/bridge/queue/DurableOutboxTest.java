@@ -3,6 +3,7 @@ package io.patchbay.bridge.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -21,11 +22,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 class DurableOutboxTest {
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
     @TempDir Path directory;
     private final MappingStats stats = new MappingStats();
 
     private DurableOutbox open() throws IOException {
-        return new DurableOutbox(directory, name -> Optional.empty(), stats, 4096);
+        return new DurableOutbox(directory, OWNER, name -> Optional.empty(), stats, 4096);
     }
 
     private static List<QueuedEvent> events(int first, int count) {

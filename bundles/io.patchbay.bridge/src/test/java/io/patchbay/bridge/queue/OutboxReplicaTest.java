@@ -3,6 +3,7 @@ package io.patchbay.bridge.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.Dict;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 class OutboxReplicaTest {
+    private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
     private static final FormatLookup NO_FORMATS = name -> Optional.empty();
     private static final int SEGMENT_BYTES = 1000;
 
@@ -30,6 +32,7 @@ class OutboxReplicaTest {
         original =
                 new DurableOutbox(
                         directory.resolve("original"),
+                        OWNER,
                         NO_FORMATS,
                         new MappingStats(),
                         SEGMENT_BYTES);
@@ -40,7 +43,8 @@ class OutboxReplicaTest {
     }
 
     private OutboxReplica open() throws IOException {
-        return new OutboxReplica(directory.resolve("replica"), original.journalId(), SEGMENT_BYTES);
+        return new OutboxReplica(
+                directory.resolve("replica"), OWNER, original.journalId(), SEGMENT_BYTES);
     }
 
     /** Copies records starting at a position and returns the position after the last one. */
