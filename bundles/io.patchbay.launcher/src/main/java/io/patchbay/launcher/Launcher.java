@@ -131,6 +131,7 @@ final class Launcher {
         } catch (InterruptedException e) {
             exitCode = 1;
         } finally {
+            LogSetup.shutDown();
             Runtime.getRuntime().halt(exitCode);
         }
     }

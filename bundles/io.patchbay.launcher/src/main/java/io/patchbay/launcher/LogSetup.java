@@ -19,6 +19,8 @@ import ch.qos.logback.core.spi.LifeCycle;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 
+import org.slf4j.LoggerFactory;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +32,8 @@ import java.util.List;
  * takes a fifth of the startup time.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
+    private static final long MAX_WAIT_MILLIS = 250;
+
     /** The logger to which the management API writes audit records as JSON lines. */
     private static final String AUDIT_LOGGER = "io.patchbay.audit";
 
@@ -49,26 +53,35 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             logging.addListener(new LevelRestorer());
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        configure(logging, Path.of(System.getProperty("patchbay.base", ".")));
+        configure(logging, Path.of(System.getProperty("patchbay.base", ".")), MAX_WAIT_MILLIS);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    void configure(LoggerContext logging, Path base) {
+    void configure(LoggerContext logging, Path base, long maxWaitMillis) {
         var settings = LogSettings.read(base);
         setDefaultLevels(logging);
         settings.levels().forEach((name, level) -> logging.getLogger(name).setLevel(level));
         Logger root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
         Appender<ILoggingEvent> console = consoleAppender(settings);
-        root.addAppender(console);
+        root.addAppender(bounded(console, maxWaitMillis));
         Appender<ILoggingEvent> accessTarget = console;
         if (settings.file()) {
             Path directory = base.resolve("log");
             root.addAppender(
-                    fileAppender(directory, "patchbay", layout(settings, FILE_PATTERN), settings));
+                    bounded(
+                            fileAppender(
+                                    directory,
+                                    "patchbay",
+                                    layout(settings, FILE_PATTERN),
+                                    settings),
+                            maxWaitMillis));
             for (String name : List.of("audit", "audit.overflow")) {
                 Logger audit = logging.getLogger("io.patchbay." + name);
                 Layout<ILoggingEvent> lines = new SanitizingLayout("%msg%n");
-                audit.addAppender(fileAppender(directory, name.replace('.', '-'), lines, settings));
+                audit.addAppender(
+                        bounded(
+                                fileAppender(directory, name.replace('.', '-'), lines, settings),
+                                maxWaitMillis));
                 audit.setAdditive(false);
             }
             accessTarget =
@@ -76,8 +89,19 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
 
         Logger access = logging.getLogger(ACCESS_LOGGER);
-        access.addAppender(start(new NonBlockingAppender(accessTarget)));
+        access.addAppender(bounded(accessTarget, 0));
         access.setAdditive(false);
+    }
+
+    private Appender<ILoggingEvent> bounded(Appender<ILoggingEvent> target, long maxWaitMillis) {
+        return start(new BoundedWaitAppender(target, maxWaitMillis));
+    }
+
+    /** Writes the queued entries before the process exits. */
+    static void shutDown() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logging) {
+            logging.stop();
+        }
     }
 
     /** Keeps the audit and access logs independent of the levels of their parent loggers. */

@@ -3,7 +3,9 @@ package io.patchbay.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.AppenderBase;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 class LogSetupTest {
     private final LoggerContext logging = new LoggerContext();
@@ -165,10 +168,39 @@ class LogSetupTest {
         logging.setMDCAdapter(new LogbackMDCAdapter());
         var setup = new LogSetup();
         setup.setContext(logging);
-        setup.configure(logging, base);
+        setup.configure(logging, base, Long.MAX_VALUE);
     }
 
     private List<String> logLines() throws IOException {
         return Files.readAllLines(base.resolve("log/patchbay.log"));
+    }
+
+    @Test
+    void dropsAndCountsEntriesWhileOutputHangs() {
+        var resumed = new CompletableFuture<Void>();
+        var warning = new CompletableFuture<String>();
+        var output =
+                new AppenderBase<ILoggingEvent>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        resumed.join();
+                        if (!event.getMessage().isEmpty()) {
+                            warning.complete(event.getFormattedMessage());
+                        }
+                    }
+                };
+        output.start();
+        var appender = new BoundedWaitAppender(output, 1);
+        appender.setContext(logging);
+        appender.start();
+        logging.setMDCAdapter(new LogbackMDCAdapter());
+        logging.getLogger("ROOT").addAppender(appender);
+
+        for (int i = 0; i < 4100; i++) {
+            logging.getLogger("acme").info("");
+        }
+        resumed.complete(null);
+
+        assertThat(warning.join()).startsWith("Dropped 4 entries");
     }
 }
