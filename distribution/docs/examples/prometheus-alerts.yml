@@ -95,6 +95,25 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the requests for API {{ $labels.api }} fail; search the log for "Upstream request failed"'
 
+      - alert: PatchbayDiskFilling
+        expr: predict_linear(patchbay_disk_free_bytes[1h], 4 * 3600) < patchbay_disk_reserve_bytes
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.disk }} on {{ $labels.instance }} will be full within four hours'
+
+      - alert: PatchbayDiskRefusals
+        expr: increase(patchbay_disk_refused_total[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} refused events of realm {{ $labels.realm }}, because {{ $labels.disk }} had no room or did not respond'
+
+      - alert: PatchbayDiskDamage
+        expr: increase(patchbay_disk_damage_incidents_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} found damaged {{ $labels.kind }} data; check the disk even if the data was repaired'
+
       - alert: PatchbayBridgeBacklog
         expr: patchbay_bridge_oldest_event_age_seconds > 300
         for: 5m

@@ -4,6 +4,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,13 @@ final class EventLog {
         } catch (IOException | RuntimeException e) {
             fail(e);
         }
+    }
+
+    static DataOwner ownerOf(LogId id) {
+        return new DataOwner(
+                DataOwner.Kind.HISTORY,
+                id.realm().toString(),
+                id.match().wireName() + " " + id.uri());
     }
 
     private String subject() {

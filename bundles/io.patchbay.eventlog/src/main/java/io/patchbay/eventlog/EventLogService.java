@@ -20,6 +20,8 @@ import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -64,7 +66,11 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     /** The time that even a read without a wait gets to catch up. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
+    /** An upper bound for the headers of an event on disk. */
+    private static final int RECORD_OVERHEAD_BYTES = 128;
+
     private final LogContext context;
+    private final Disk disk;
     private final EventLoopExecutor loop;
     private final DurableSubscriptions subscriptions;
     private final LogMetrics metrics;
@@ -120,6 +126,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         new IndexMemory(MemoryPolicy.HISTORY_INDEX.bytes()),
                         new CopyProgress());
         this.loop = loop;
+        this.disk = Disk.open(directory.path());
         this.subscriptions = new DurableSubscriptions(store, context);
         this.metrics = new LogMetrics(subscriptions::expired);
     }
@@ -164,6 +171,10 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     /** Submits an operation for a client, unless the service is stopping. */
     private <T> CompletableFuture<T> submitRequest(Consumer<CompletableFuture<T>> operation) {
         var result = new CompletableFuture<T>();
+        disk.failOnStall(result, Errors::unavailable);
+        if (result.isDone()) {
+            return result;
+        }
         Runnable guarded =
                 () -> {
                     try {
@@ -181,7 +192,10 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         withdrawIfBacklogged(guarded);
                     }
                 });
-        return trySubmit(guarded) ? result : CompletableFuture.failedFuture(stopped());
+        if (!trySubmit(guarded)) {
+            result.completeExceptionally(stopped());
+        }
+        return result;
     }
 
     /**
@@ -363,6 +377,8 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     @Override
     public @Nullable CompletableFuture<Void> append(
             List<LogId> ids, long publication, Uri topic, byte[] body) {
+        Disk.Lease space =
+                reserve(ids, RECORD_OVERHEAD_BYTES + 3L * topic.toString().length() + body.length);
         var writes = new ArrayList<CompletableFuture<Void>>(ids.size());
         ids.forEach(id -> writes.add(new CompletableFuture<>()));
         Runnable append =
@@ -377,9 +393,32 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         }
                     }
                 };
-        return trySubmit(append)
-                ? writes.stream().reduce(CompletableFuture::allOf).orElseThrow()
-                : null;
+        if (!trySubmit(append)) {
+            space.close();
+            return null;
+        }
+        CompletableFuture<Void> written =
+                writes.stream().reduce(CompletableFuture::allOf).orElseThrow();
+        written.whenComplete((done, failure) -> space.close());
+        // A copy, because the event still needs its space after a stall.
+        CompletableFuture<Void> stored = written.copy();
+        disk.failOnStall(stored, Errors::unavailable);
+        return stored;
+    }
+
+    /** Reserves the space for an event in all of its logs, or in none. */
+    private Disk.Lease reserve(List<LogId> ids, long bytes) {
+        var leases = new ArrayList<Disk.Lease>(ids.size());
+        for (LogId id : ids) {
+            DataOwner owner = EventLog.ownerOf(id);
+            Disk.Lease lease = disk.tryReserve(owner, bytes, false);
+            if (lease == null) {
+                leases.forEach(Disk.Lease::close);
+                throw Errors.unavailable(disk.refuse(owner, 1));
+            }
+            leases.add(lease);
+        }
+        return () -> leases.forEach(Disk.Lease::close);
     }
 
     @Override
@@ -667,6 +706,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         logs.values().forEach(log -> log.stop(stopped()));
                         subscriptions.commitWaitingWrites();
                         context.problems().close();
+                        disk.close();
                     });
         }
     }

@@ -48,8 +48,8 @@ final class LogStorage implements AutoCloseable {
     private static final String HANDED_OVER = "handed-over";
 
     private final long key;
-    private final DataOwner owner;
     private final TopicKeys keys;
+    private final DataOwner owner;
     private final Path directory;
     private final LogContext context;
     private final HybridLogicalClock orderClock;
@@ -69,13 +69,10 @@ final class LogStorage implements AutoCloseable {
 
     LogStorage(long key, LogId id, HistoryRule rule, LogContext context) {
         this.key = key;
-        this.owner =
-                new DataOwner(
-                        DataOwner.Kind.HISTORY,
-                        id.realm().toString(),
-                        id.match().wireName() + " " + id.uri());
+        this.owner = EventLog.ownerOf(id);
         this.keys = new TopicKeys(id);
         this.scrubbedAtNanos = context.loop().nanoTime();
+
         this.rule = rule;
         this.context = context;
         this.directory = context.directory().of(key);

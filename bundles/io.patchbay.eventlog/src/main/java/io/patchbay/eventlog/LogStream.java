@@ -102,6 +102,7 @@ final class LogStream implements AutoCloseable {
         }
         this.topicIndex = new TopicIndex(directory, memory);
         this.journal = Journal.open(directory, markFile(), segmentBytes(rule), owner);
+        journal.setLimit(rule.bytes());
         this.isSynced = rule.isDurable();
         try {
             recover();
@@ -208,6 +209,7 @@ final class LogStream implements AutoCloseable {
     void setRule(HistoryRule rule) {
         isSynced = rule.isDurable();
         journal.setSegmentBytes(segmentBytes(rule));
+        journal.setLimit(rule.bytes());
     }
 
     /** Buffers an encoded {@link LogEntry} for the next {@link #commit}. */

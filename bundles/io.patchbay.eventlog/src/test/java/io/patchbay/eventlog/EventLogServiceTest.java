@@ -22,6 +22,7 @@ import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.RecordMap;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.Uri;
 
@@ -720,5 +721,23 @@ class EventLogServiceTest {
             reservedBytes += bytes;
             return true;
         }
+    }
+
+    @Test
+    void refusesEventsWithoutGapWhileShareIsFull() {
+        startCluster(1, 100, true);
+        publish(a, 1);
+        Disk disk = Disk.open(root);
+        long mostOfDisk = (root.toFile().getUsableSpace() - (1L << 30)) / 10 * 9;
+        Disk.Lease full = disk.tryReserve(EventLog.ownerOf(LOG), mostOfDisk, true);
+        try (disk;
+                full) {
+            assertThatThrownBy(() -> publish(a, 2))
+                    .isInstanceOfSatisfying(
+                            WampException.class, e -> assertThat(e.text()).contains("disk limit"));
+            assertThat(ids(read(a, start))).containsExactly(1L);
+        }
+        publish(a, 3);
+        assertThat(ids(read(a, start))).containsExactly(1L, 3L);
     }
 }

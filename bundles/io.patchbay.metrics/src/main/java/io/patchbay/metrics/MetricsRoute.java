@@ -35,6 +35,7 @@ public final class MetricsRoute implements HttpRoute {
     public MetricsRoute() {
         bind(new JvmMetrics());
         bind(new ProblemMetrics());
+        bind(new DiskMetrics());
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -13,6 +13,7 @@ import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.journal.Disk;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -51,6 +53,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private final StoreDirectory directory;
     private final ConcurrentHashMap<String, RecordTable> maps = new ConcurrentHashMap<>();
     private final WriteQueue queue;
+    private final Disk disk;
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final List<RecordObserver> observers = new CopyOnWriteArrayList<>();
     private final StoreCounters counters = new StoreCounters();
@@ -77,6 +80,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
             replaceDatabase();
         }
         this.fileBytes = this.database.fileBytes();
+        this.disk = Disk.open(settings.directory());
     }
 
     /**
@@ -237,7 +241,8 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     private void closeFiles() {
-        try (directory) {
+        try (disk;
+                directory) {
             database.close();
         } catch (IOException e) {
             LOG.warn("Failed to close the store; its log is applied when it is opened again", e);
@@ -292,7 +297,10 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private void persist(Map<String, byte @Nullable []> changes, String nextIncarnation)
             throws IOException {
         long start = System.nanoTime();
-        database.commit(changes, nextIncarnation);
+        Disk.Lease operation = disk.beginOperation();
+        try (operation) {
+            database.commit(changes, nextIncarnation);
+        }
         counters.syncs.increment();
         counters.syncNanos.add(System.nanoTime() - start);
         fileBytes = database.fileBytes();
@@ -443,6 +451,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     private BackupSummary writeBackup(Path file) throws Exception {
+        Disk.requireRoom(file, liveBytes());
         var records = new ArrayList<StoredRecord>();
         String snapshotIncarnation = runExclusive(() -> snapshot(records));
         return BackupFile.write(
@@ -538,7 +547,33 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     @Override
     public Optional<StoreException> failure() {
+        if (disk.isStalled()) {
+            return Optional.of(stalledException());
+        }
         return failure == null ? Optional.empty() : Optional.of(stoppedException());
+    }
+
+    private static StoreException stalledException() {
+        return new StoreException(
+                StoreException.Reason.STOPPED,
+                "the store cannot be written: its disk does not respond",
+                null);
+    }
+
+    @Override
+    public <T> CompletionStage<T> failOnStall(Supplier<CompletionStage<T>> write) {
+        if (disk.isStalled()) {
+            return CompletableFuture.failedStage(stalledException());
+        }
+        CompletableFuture<T> result = write.get().toCompletableFuture().copy();
+        disk.failOnStall(
+                result,
+                reason ->
+                        new StoreException(
+                                StoreException.Reason.TIMED_OUT,
+                                reason + "; the change may still take effect",
+                                null));
+        return result;
     }
 
     /** Writes the queued commits and closes the file, blocking until that is done. */

@@ -28,7 +28,7 @@ class MetricLabelsTest {
 
     /** The values name what an operator has configured or installed. */
     private static final String CONFIGURED =
-            "api certificate connection link listener mapping name node provides realm relay route rule"
+            "api certificate connection disk link listener mapping name node provides realm relay route rule"
                     + " subject vendor version";
 
     /** The values beyond a fixed number are reported as {@code _other}. */

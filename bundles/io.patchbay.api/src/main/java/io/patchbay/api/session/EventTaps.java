@@ -68,6 +68,14 @@ public interface EventTaps {
          */
         CompletionStage<Void> onPublish(long publication, Dict details, Payload payload);
 
+        /**
+         * Checks an event whose publisher has requested an acknowledgement, before anyone receives
+         * it. {@link #onPublish} does not follow if another sink refuses the event.
+         *
+         * @throws WampException to refuse the publication with that error
+         */
+        default void admit(Dict details, Payload payload) {}
+
         /** Returns the name of the sink in traces, such as {@code mapping orders}. */
         default String name() {
             return "a sink";

@@ -3,6 +3,7 @@ package io.patchbay.bridge.failover;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.queue.OutboxReplica;
 import io.patchbay.bridge.queue.QueuedEventCodec;
+import io.patchbay.support.journal.Disk;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,10 +59,13 @@ record QueueFollower(
         OutboxReplica content = replica.outbox;
         content.acknowledge(update.acknowledgedPosition());
         if (update.startPosition() <= content.end()) {
-            for (var record : update.records()) {
-                content.add(record);
+            Disk.Lease space = content.reserve(update.records());
+            try (space) {
+                for (var record : update.records()) {
+                    content.add(record);
+                }
+                content.commit();
             }
-            content.commit();
         }
         reportProgress(replica, peer);
     }

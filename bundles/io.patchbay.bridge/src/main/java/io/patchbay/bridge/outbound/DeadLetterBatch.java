@@ -42,7 +42,7 @@ final class DeadLetterBatch {
     /** Persists the dead letters and only then acknowledges and counts their outbox entries. */
     void commit(MappingStats stats) throws IOException {
         if (!entries.isEmpty()) {
-            deadLetters.add(pending);
+            deadLetters.addFromQueue(pending);
             for (Outbox.Entry entry : entries) {
                 stats.failed.add(outbox.acknowledge(entry) ? 1 : 0);
             }

@@ -23,6 +23,7 @@ import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.json.Json;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.journal.DataOwner;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** A mapping that sends events published on this node to a broker. */
@@ -55,8 +57,11 @@ public final class OutboundMapping extends RunningMapping {
     private static final int REPLAY_BATCH_SIZE = 1000;
 
     private static final long FOLLOWER_POLL_NANOS = 50_000_000;
+    private static final long TIMESTAMP_TIMEOUT_MILLIS = 250;
 
     private final MappingSubscription subscription;
+    private final AtomicBoolean isReadingTimestamp = new AtomicBoolean();
+    private volatile long oldestTimestamp;
     private volatile boolean isSubscriptionTransferred;
 
     /** Whether reading or checkpointing the queue has failed, so that it must be reopened. */
@@ -318,7 +323,31 @@ public final class OutboundMapping extends RunningMapping {
         long unwritten = subscription.writer().unwrittenEvents();
         return queue == null
                 ? new QueueDepth(unwritten, 0, 0)
-                : new QueueDepth(unwritten + queue.size(), queue.bytes(), queue.oldestTimestamp());
+                : new QueueDepth(unwritten + queue.size(), queue.bytes(), oldestTimestamp(queue));
+    }
+
+    /** Returns the previous result if the disk is slow, because metrics must not wait for it. */
+    private long oldestTimestamp(Outbox queue) {
+        if (queue.size() == 0) {
+            oldestTimestamp = 0;
+        } else if (isReadingTimestamp.compareAndSet(false, true)) {
+            Runnable read =
+                    () -> {
+                        try {
+                            oldestTimestamp = queue.oldestTimestamp();
+                        } finally {
+                            isReadingTimestamp.set(false);
+                        }
+                    };
+            Thread reader = DedicatedEventLoop.daemonThreads("bridge-status").newThread(read);
+            reader.start();
+            try {
+                reader.join(TIMESTAMP_TIMEOUT_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return oldestTimestamp;
     }
 
     @Override

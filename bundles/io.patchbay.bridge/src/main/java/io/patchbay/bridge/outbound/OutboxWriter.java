@@ -1,18 +1,23 @@
 package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.session.EventTaps;
+import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.LoopDetector;
+import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +73,16 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     private volatile long writeErrorNanos;
     private boolean isClosed;
 
+    /**
+     * Whether an event was refused for lack of disk space since the worker last tried to free some.
+     */
+    private boolean needsSpace;
+
+    /** The outbox of the latest worker, if it is on disk. */
+    private @Nullable DurableOutbox durableOutbox;
+
+    private boolean slowsPublishers;
+
     /** Events that are committed together. */
     private static final class Batch {
         List<QueuedEvent> events = new ArrayList<>();
@@ -99,9 +114,34 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         Dict otherDetails = details.has("topic") ? details.without("topic") : details;
         long now = System.currentTimeMillis();
         var event = new QueuedEvent(eventTopic, publication, now, otherDetails, payload);
-        // Only in-process sessions publish decoded payloads, apart from empty ones.
-        boolean isInbound = payload.format() == null && details.has(LoopDetector.DETAIL);
-        return add(event, event.memoryBytes(), isInbound);
+        return add(event, event.memoryBytes(), isInbound(details, payload));
+    }
+
+    /** Only in-process sessions publish decoded payloads, apart from empty ones. */
+    private static boolean isInbound(Dict details, Payload payload) {
+        return payload.format() == null && details.has(LoopDetector.DETAIL);
+    }
+
+    /**
+     * Refuses an event that the disk cannot take, so that its publisher can retry without
+     * duplicates.
+     */
+    @Override
+    public synchronized void admit(Dict details, Payload payload) {
+        DurableOutbox outbox = durableOutbox;
+        if (outbox == null
+                || isInbound(details, payload)
+                || (slowsPublishers && !outbox.disk().isStalled())) {
+            return;
+        }
+        long bytes = new QueuedEvent(topic, 0, 0, details, payload).memoryBytes();
+        Disk.Lease space = outbox.tryReserve(pendingBatch.bytes + bytes);
+        if (space == null) {
+            needsSpace = true;
+            notifyAll();
+            throw new WampException(WampError.UNAVAILABLE, Payload.of(outbox.refuse(1)));
+        }
+        space.close();
     }
 
     @Override
@@ -128,6 +168,9 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         memory.add(bytes);
         unwrittenEvents++;
         if (batch.events.size() == 1) {
+            if (durableOutbox != null && !isInbound) {
+                durableOutbox.disk().failOnStall(batch.stored, IOException::new);
+            }
             notifyAll();
         }
         return batch.stored;
@@ -174,6 +217,13 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             QueueLimits limits,
             Supplier<CompletionStage<Void>> whenReplicated,
             Runnable onWrite) {
+        synchronized (this) {
+            durableOutbox = outbox instanceof DurableOutbox durable ? durable : null;
+            slowsPublishers = limits.overflowPolicy() == OverflowPolicy.SLOW_PUBLISHER;
+            if (durableOutbox != null) {
+                durableOutbox.setLimit(limits.maxBytes());
+            }
+        }
         var worker = new Worker(outbox, limits, whenReplicated, onWrite);
         worker.thread.start();
         return worker;
@@ -231,6 +281,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                     }
                     if (!hasFailed) {
                         writeInbound();
+                        freeSpaceIfNeeded();
                     }
                 }
             } catch (InterruptedException e) {
@@ -241,7 +292,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         /** Waits for events or shutdown, and returns whether the next batch is the last. */
         private boolean awaitEvents() throws InterruptedException {
             synchronized (OutboxWriter.this) {
-                while (unwrittenEvents == 0 && !shouldStop()) {
+                while (unwrittenEvents == 0 && !needsSpace && !shouldStop()) {
                     OutboxWriter.this.wait();
                 }
                 return shouldStop();
@@ -279,13 +330,21 @@ public final class OutboxWriter implements EventTaps.TapHandler {
          */
         private void write(Batch batch, boolean isInbound) throws InterruptedException {
             try {
-                if (ensureCapacity(batch)) {
-                    outbox.add(batch.events);
+                boolean hasCapacity = ensureCapacity(batch);
+                Disk.Lease space = hasCapacity ? reserveSpace(batch) : null;
+                if (space != null) {
+                    try (space) {
+                        outbox.add(batch.events);
+                    }
                     release(batch);
                     writeError = "";
                     whenReplicated.get().thenRun(() -> batch.stored.complete(null));
                 } else if (!isInbound) {
-                    reject(batch, new IOException("the queue is full"));
+                    String reason =
+                            hasCapacity && outbox instanceof DurableOutbox durable
+                                    ? durable.refuse(batch.events.size())
+                                    : "the queue is full";
+                    reject(batch, new IOException(reason));
                 }
             } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
                 hasFailed = true;
@@ -306,6 +365,58 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                 }
             }
             onWrite.run();
+        }
+
+        /**
+         * Reserves disk space. Even {@code drop_oldest} drops nothing for it, because another
+         * program that fills the disk would then empty the queue.
+         */
+        private Disk.@Nullable Lease reserveSpace(Batch batch)
+                throws IOException, InterruptedException {
+            if (!(outbox instanceof DurableOutbox durable)) {
+                return () -> {};
+            }
+            Disk.Lease space = durable.tryReserve(batch.bytes);
+            while (space == null) {
+                freeSpace(durable);
+                space = durable.tryReserve(batch.bytes);
+                if (space != null
+                        || limits.overflowPolicy() != OverflowPolicy.SLOW_PUBLISHER
+                        || shouldStop()) {
+                    break;
+                }
+                Thread.sleep(CAPACITY_POLL_MILLIS);
+            }
+            return space;
+        }
+
+        private void freeSpace(DurableOutbox durable) throws IOException {
+            int expired = 1;
+            while (expired > 0
+                    && durable.size() > 0
+                    && limits.policy().isExpired(durable.oldestTimestamp())) {
+                expired = durable.dropOldest(1);
+                stats.droppedExpired.add(expired);
+            }
+            durable.reclaimSpace();
+        }
+
+        private void freeSpaceIfNeeded() {
+            synchronized (OutboxWriter.this) {
+                if (!needsSpace) {
+                    return;
+                }
+                needsSpace = false;
+            }
+            try {
+                if (outbox instanceof DurableOutbox durable) {
+                    freeSpace(durable);
+                }
+            } catch (IOException e) {
+                hasFailed = true;
+                stats.recordError("failed to free space in the queue: " + e);
+                onWrite.run();
+            }
         }
 
         private boolean ensureCapacity(Batch batch) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.patchbay.bridge.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
@@ -53,8 +54,11 @@ public final class DeadLetterQueue implements AutoCloseable {
     private final TreeMap<Long, Long> index = new TreeMap<>();
 
     private long bytes;
-    private long dropped;
-    private long corruptBytes;
+
+    // The statistics are read without the lock, which is held during I/O.
+    private volatile int entryCount;
+    private volatile long dropped;
+    private volatile long corruptBytes;
 
     /**
      * Opens the queue and rebuilds its index from the journal.
@@ -66,6 +70,7 @@ public final class DeadLetterQueue implements AutoCloseable {
         this.owner = owner;
         this.limitBytes = limitBytes;
         this.journal = open();
+        journal.setLimit(limitBytes);
         try (var reader = new JournalReader(journal, journal.start())) {
             for (byte[] record = reader.next(); record != null; record = reader.next()) {
                 apply(JournalRecord.endingAt(reader.position(), record));
@@ -74,7 +79,7 @@ public final class DeadLetterQueue implements AutoCloseable {
         }
     }
 
-    private void countCorruption(long skippedBytes) {
+    private synchronized void countCorruption(long skippedBytes) {
         if (skippedBytes > 0) {
             corruptBytes += skippedBytes;
             LOG.error(
@@ -101,11 +106,13 @@ public final class DeadLetterQueue implements AutoCloseable {
 
     private void addToIndex(long start, long end) {
         index.put(start, end);
+        entryCount = index.size();
         bytes += end - start;
     }
 
     private void removeFromIndex(long id) {
         Long end = index.remove(id);
+        entryCount = index.size();
         if (end != null) {
             bytes -= end - id;
         }
@@ -115,8 +122,34 @@ public final class DeadLetterQueue implements AutoCloseable {
      * Appends dead letters. They are durable when this method returns. Of an entry that is too
      * large, only the cause is kept, and it counts as {@linkplain #dropped dropped}.
      */
-    public synchronized void add(Collection<DeadLetter> batch) throws IOException {
+    public void add(Collection<DeadLetter> batch) throws IOException {
+        add(batch, false);
+    }
+
+    private synchronized void add(Collection<DeadLetter> batch, boolean isDraining)
+            throws IOException {
         reopenIfFailed();
+        long batchBytes = batch.stream().mapToLong(DeadLetterQueue::maxBytesOf).sum();
+        Disk.Lease space = journal.reserve(batch.size(), batchBytes, isDraining);
+        try (space) {
+            write(batch);
+        }
+    }
+
+    /**
+     * Like {@link #add}, but may exceed the realm's share of the disk, so that a full queue drains.
+     */
+    public void addFromQueue(Collection<DeadLetter> batch) throws IOException {
+        add(batch, true);
+    }
+
+    private static long maxBytesOf(DeadLetter entry) {
+        return HEADER_BYTES
+                + 3L * Math.min(entry.cause().length(), MAX_CAUSE_LENGTH)
+                + entry.content().length;
+    }
+
+    private synchronized void write(Collection<DeadLetter> batch) throws IOException {
         var added = new TreeMap<Long, Long>();
         for (DeadLetter deadLetter : batch) {
             String text = deadLetter.cause();
@@ -157,6 +190,7 @@ public final class DeadLetterQueue implements AutoCloseable {
         if (hasFailed && !isClosed) {
             journal.close();
             journal = open();
+            journal.setLimit(limitBytes);
             hasFailed = false;
         }
     }
@@ -236,8 +270,8 @@ public final class DeadLetterQueue implements AutoCloseable {
             return 0;
         }
         reopenIfFailed();
-        if (existing.size() == index.size() && journal.isLowOnSpace()) {
-            journal.startSegment(); // frees the space without needing any for a removal record
+        if (existing.size() == index.size()) {
+            journal.clear(); // frees the space without needing any for a removal record
         } else {
             var record = ByteBuffer.allocate(1 + existing.size() * Long.BYTES).put(TYPE_REMOVAL);
             existing.forEach(record::putLong);
@@ -253,17 +287,17 @@ public final class DeadLetterQueue implements AutoCloseable {
         journal.deleteBefore(index.isEmpty() ? journal.end() : index.firstKey());
     }
 
-    public synchronized int size() {
-        return index.size();
+    public int size() {
+        return entryCount;
     }
 
     /** Returns the number of damaged bytes that were skipped. */
-    public synchronized long corruptBytes() {
+    public long corruptBytes() {
         return corruptBytes;
     }
 
     /** Returns the number of entries evicted because of the size limit. */
-    public synchronized long dropped() {
+    public long dropped() {
         return dropped;
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.bridge.queue;
 
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.log.LogThrottle;
@@ -30,6 +31,9 @@ public final class DurableOutbox implements Outbox {
 
     private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
 
+    /** A shorter queue keeps up with its destination, and may exceed the share of its realm. */
+    private static final int DRAINING_BYTES = 64 << 10;
+
     private final Path directory;
     private final MappingStats stats;
     private final Journal journal;
@@ -43,7 +47,9 @@ public final class DurableOutbox implements Outbox {
     private final QueuedEventCodec decoder;
     private final InFlightEntries inFlight;
     private byte @Nullable [] undecodedRecord;
-    private long size;
+
+    /** Read without the lock, which is held during I/O. */
+    private volatile long size;
 
     /** The events before {@link #countedEnd} that are part of the size and have not been read. */
     private long unread;
@@ -112,7 +118,6 @@ public final class DurableOutbox implements Outbox {
 
     @Override
     public void add(List<QueuedEvent> events) throws IOException {
-        reclaimSpace();
         int appended = 0;
         for (QueuedEvent event : events) {
             appended += append(event) ? 1 : 0;
@@ -154,14 +159,36 @@ public final class DurableOutbox implements Outbox {
         }
     }
 
+    /** Returns the file system of the queue. */
+    public Disk disk() {
+        return journal.disk();
+    }
+
+    /** Declares the configured size limit to the disk budget. */
+    public void setLimit(long bytes) {
+        journal.setLimit(bytes);
+    }
+
     /**
-     * Deletes the active segment if all its events are acknowledged and the disk is nearly full.
+     * Reserves disk space for events. A short queue gets it even if the realm's share is full,
+     * because queue copies and dead letters drain through it. Does not block.
      */
-    private synchronized void reclaimSpace() throws IOException {
-        if (checkpoint.position() == journal.end() && journal.isLowOnSpace()) {
-            journal.startSegment();
+    public Disk.@Nullable Lease tryReserve(long bytes) {
+        return disk().tryReserve(journal.owner(), bytes, bytes() < DRAINING_BYTES);
+    }
+
+    /** Counts events for which there was no space, and returns the reason. */
+    public String refuse(long events) {
+        return disk().refuse(journal.owner(), events);
+    }
+
+    /**
+     * Deletes the active segment if all its events are acknowledged. Requires the adding thread.
+     */
+    public synchronized void reclaimSpace() throws IOException {
+        if (journal.isReclaimable()) {
             reader.close(); // an open file keeps its space
-            journal.deleteBefore(journal.end());
+            journal.clear();
         }
     }
 
@@ -183,7 +210,7 @@ public final class DurableOutbox implements Outbox {
         return record;
     }
 
-    private void countLoss(long events, long bytes) {
+    private synchronized void countLoss(long events, long bytes) {
         size -= events;
         stats.droppedCorrupt.add(events);
         stats.corruptBytes.add(bytes);
@@ -300,7 +327,7 @@ public final class DurableOutbox implements Outbox {
     }
 
     /** Returns the checkpointed position before which all events are acknowledged. */
-    public synchronized long acknowledgedPosition() {
+    public long acknowledgedPosition() {
         return checkpoint.position();
     }
 
@@ -315,8 +342,9 @@ public final class DurableOutbox implements Outbox {
     }
 
     @Override
-    public synchronized long bytes() {
-        return journal.end() - inFlight.head();
+    public long bytes() {
+        long head = inFlight.head();
+        return journal.end() - head;
     }
 
     /**
@@ -337,7 +365,7 @@ public final class DurableOutbox implements Outbox {
     }
 
     @Override
-    public synchronized long size() {
+    public long size() {
         return size;
     }
 

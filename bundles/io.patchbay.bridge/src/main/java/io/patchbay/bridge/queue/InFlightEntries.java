@@ -11,11 +11,11 @@ import java.util.List;
  * thread-safe.
  */
 final class InFlightEntries {
-    private Outbox.@Nullable Entry first;
+    private volatile Outbox.@Nullable Entry first;
     private Outbox.@Nullable Entry last;
 
     /** The position up to which the outbox has been read. */
-    private long tail;
+    private volatile long tail;
 
     /**
      * Creates an empty list.
@@ -28,7 +28,6 @@ final class InFlightEntries {
 
     void add(Outbox.Entry entry) {
         entry.start = tail;
-        tail = entry.end;
         entry.previous = last;
         if (last == null) {
             first = entry;
@@ -36,6 +35,7 @@ final class InFlightEntries {
             last.next = entry;
         }
         last = entry;
+        tail = entry.end; // last, so that head() never skips the entry
     }
 
     /** Removes an entry that is not yet acknowledged. */
@@ -95,6 +95,8 @@ final class InFlightEntries {
 
     /** Returns the position before which all entries are acknowledged. */
     long head() {
-        return first == null ? tail : first.start;
+        long end = tail; // read first, because statistics are read without a lock
+        Outbox.Entry oldest = first;
+        return oldest == null ? end : oldest.start;
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
@@ -51,6 +52,15 @@ public final class OutboxReplica implements AutoCloseable {
     private void skipTo(long position) throws IOException {
         journal.skipTo(position);
         nextPosition = journal.end();
+    }
+
+    /** Reserves disk space for records until they are committed, or throws if there is none. */
+    public Disk.Lease reserve(List<JournalRecord> records) throws IOException {
+        if (journal.isReclaimable() && !journal.hasRoom()) {
+            journal.clear();
+        }
+        long bytes = records.stream().mapToLong(record -> record.bytes().length).sum();
+        return journal.reserve(records.size(), bytes, acknowledgedPosition() >= end());
     }
 
     /** Buffers a record for the next {@link #commit}. Ignores duplicates. */

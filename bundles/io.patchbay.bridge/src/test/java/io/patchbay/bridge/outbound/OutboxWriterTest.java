@@ -5,6 +5,7 @@ import static io.patchbay.bridge.BridgeInvariant.assertCountersAddUp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.MemoryOutbox;
@@ -14,6 +15,7 @@ import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -241,5 +245,29 @@ class OutboxWriterTest {
         }
         assertThat(outbox.next().event().publication()).isEqualTo(1);
         assertThat(outbox.next().event().publication()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DROP_NEWEST", "DROP_OLDEST"})
+    void refusesBacklogAndKeepsQueuedEventsWhileShareIsFull(OverflowPolicy policy) {
+        OutboxWriter writer = createWriter(policy);
+        var large = new OutboxWriter.QueueLimits(1 << 30, policy, limits.policy());
+        long mostOfDisk = (directory.toFile().getUsableSpace() - (1L << 30)) / 10 * 9;
+        try (OutboxWriter.Worker worker =
+                writer.start(outbox, large, OutboxWriterTest::noReplication, () -> {})) {
+            Disk.Lease full = ((DurableOutbox) outbox).tryReserve(mostOfDisk);
+            try (full) {
+                writer.onPublish(1, Dict.EMPTY, Payload.of("x".repeat(100_000)))
+                        .toCompletableFuture()
+                        .join();
+                assertThatThrownBy(() -> writer.admit(Dict.EMPTY, Payload.EMPTY))
+                        .isInstanceOf(WampException.class);
+                assertThatThrownBy(publish(writer, 2)::join).hasMessageContaining("disk limit");
+            }
+            publish(writer, 3).join();
+            assertThat(outbox.size()).isEqualTo(2);
+            assertThat(stats.droppedFull.sum()).isEqualTo(1);
+            assertThat(worker.hasFailed()).isFalse();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.registry.MatchCandidates;
 import io.patchbay.core.registry.UriPattern;
 import io.patchbay.core.registry.UriRegistry;
@@ -400,8 +401,19 @@ public final class Broker {
             copyRetained(validator, message, options, details, publication);
             return;
         }
-        CompletableFuture<Void> historyWrite =
-                history.isEmpty() ? EventHistory.COMPLETED : history.append(publication, session);
+        CompletableFuture<Void> historyWrite;
+        try {
+            if (options.acknowledge() && !taps.isEmpty()) {
+                taps.admit(publication);
+            }
+            historyWrite =
+                    history.isEmpty()
+                            ? EventHistory.COMPLETED
+                            : history.append(publication, session);
+        } catch (WampException refused) {
+            validator.reject(refused.error(), "the event was not published: " + refused.text());
+            return;
+        }
         if (historyWrite == null) {
             validator.reject(WampError.UNAVAILABLE, NOT_RECORDED);
             return;

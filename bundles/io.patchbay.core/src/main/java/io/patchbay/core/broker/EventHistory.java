@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.history.EventLogs;
@@ -96,6 +97,7 @@ public final class EventHistory {
      *
      * @return a future that completes when the event is stored, or {@code null} if no log has
      *     accepted it. It must then not be dispatched, because readers would miss it without a gap
+     * @throws WampException if the logs refuse the event for a reason that the publisher may see
      */
     @Nullable CompletableFuture<Void> append(Publication publication, RouterSession publisher) {
         List<LogId> matching = logsMatching(publication.topic);
@@ -113,8 +115,13 @@ public final class EventHistory {
         if (!queuedEvents.tryReserve(bytes)) {
             return null;
         }
-        CompletableFuture<Void> stored =
-                binding.append(matching, publication.id, publication.topic, body);
+        CompletableFuture<Void> stored;
+        try {
+            stored = binding.append(matching, publication.id, publication.topic, body);
+        } catch (WampException refused) {
+            queuedEvents.release(bytes);
+            throw refused;
+        }
         if (stored == null) {
             queuedEvents.release(bytes);
         } else {
@@ -126,7 +133,13 @@ public final class EventHistory {
 
     /** Appends an event that is dispatched in any case. If it is refused, readers get a gap. */
     void appendOrReportLoss(Publication publication, RouterSession publisher) {
-        if (append(publication, publisher) == null) {
+        boolean isLost;
+        try {
+            isLost = append(publication, publisher) == null;
+        } catch (WampException refused) {
+            isLost = true;
+        }
+        if (isLost) {
             logsMatching(publication.topic).forEach(binding::reportLoss);
         }
     }

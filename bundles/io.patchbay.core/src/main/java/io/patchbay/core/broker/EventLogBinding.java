@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.session.WampException;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
@@ -55,7 +56,11 @@ public final class EventLogBinding {
             byte[] body,
             CompletableFuture<CompletableFuture<Void>> write) {
         @Nullable CompletableFuture<Void> appendTo(EventLogs target) {
-            return target.append(logs, publication, topic, body);
+            try {
+                return target.append(logs, publication, topic, body);
+            } catch (WampException refused) {
+                return null;
+            }
         }
     }
 

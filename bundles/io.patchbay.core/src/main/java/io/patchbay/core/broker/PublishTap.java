@@ -2,6 +2,7 @@ package io.patchbay.core.broker;
 
 import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
@@ -34,6 +35,21 @@ public final class PublishTap {
         this.match = match;
         this.topic = topic;
         this.handler = handler;
+    }
+
+    /** Throws a {@link WampException} if the handler refuses the publication. */
+    void admit(Publication publication) {
+        try {
+            handler.admit(publication.tapDetails(match), publication.detachedPayload());
+        } catch (WampException refused) {
+            throw refused;
+        } catch (RuntimeException e) {
+            PluginGuard.logFailure(
+                    LOG,
+                    "Event sink '%s' failed to check an event".formatted(owner.authid()),
+                    null,
+                    e);
+        }
     }
 
     /** Passes the publication to the handler. Runs on the publisher's event loop. */

@@ -87,6 +87,19 @@ public final class PublishTapRegistry {
         return visitor.stored;
     }
 
+    /** Lets each tap that would receive the publication {@linkplain PublishTap#admit refuse} it. */
+    void admit(Publication publication) {
+        topics.forEachMatch(
+                publication.topic,
+                taps -> {
+                    for (PublishTap tap : taps) {
+                        if (publication.isEligible(tap.owner)) {
+                            tap.admit(publication);
+                        }
+                    }
+                });
+    }
+
     /** Returns a future that completes when both futures have completed. */
     private static CompletableFuture<Void> both(
             CompletableFuture<Void> first, CompletableFuture<Void> second) {

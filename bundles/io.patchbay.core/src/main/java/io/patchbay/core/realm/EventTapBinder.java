@@ -155,6 +155,14 @@ public final class EventTapBinder implements EventTaps {
         }
 
         @Override
+        public void admit(Dict details, Payload payload) {
+            TapHandler current = sink;
+            if (current != null) {
+                current.admit(details, payload);
+            }
+        }
+
+        @Override
         public String name() {
             TapHandler current = sink;
             return current == null ? "the stopped " + owner.authid() : current.name();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 class PublishTapTest {
     private static final String TOPIC = "com.example.topic";
@@ -133,5 +135,32 @@ class PublishTapTest {
         assertThat(tapped.getFirst().args().getFirst())
                 .asString()
                 .contains("session=" + joining.session());
+    }
+
+    @Test
+    void dispatchesNothingIfTapRefusesAcknowledgedPublication() {
+        tap(TOPIC);
+        tap(
+                MatchPolicy.EXACT,
+                TOPIC,
+                new EventTaps.TapHandler() {
+                    @Override
+                    public void admit(Dict details, Payload payload) {
+                        throw new WampException(WampError.UNAVAILABLE, Payload.of("no room"));
+                    }
+
+                    @Override
+                    public CompletionStage<Void> onPublish(
+                            long publication, Dict details, Payload payload) {
+                        return CompletableFuture.completedStage(null);
+                    }
+                });
+        TestClient publisher = kit.join(1);
+        publisher.publish(TOPIC, ACKNOWLEDGE, Payload.of("refused"));
+        publisher.publish(TOPIC, "unacknowledged");
+        kit.settle();
+
+        assertThat(publisher.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(tapped).containsExactly(Payload.of("unacknowledged"));
     }
 }

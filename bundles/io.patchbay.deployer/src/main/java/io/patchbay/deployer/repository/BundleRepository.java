@@ -2,6 +2,7 @@ package io.patchbay.deployer.repository;
 
 import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.journal.Disk;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -324,6 +325,8 @@ public final class BundleRepository {
      */
     public BundleJar add(byte[] content) throws IOException, InvalidBundleException {
         Path upload = copies.resolve("upload.tmp");
+        // The jar is kept in deploy/, among the copies and in the cache of the framework.
+        Disk.requireRoom(upload, 3L * content.length);
         PrivateFiles.writeAtomically(upload, content);
         try {
             BundleJar.verify(upload);

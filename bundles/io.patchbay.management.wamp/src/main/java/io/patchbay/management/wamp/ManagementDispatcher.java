@@ -291,6 +291,10 @@ final class ManagementDispatcher {
 
     /** Omits the store's own message, which contains file names. */
     private static WampException storeUnavailable(StoreException cause) {
+        if (cause.reason() == StoreException.Reason.TIMED_OUT) {
+            return ManagementError.exception(
+                    WampError.UNAVAILABLE, String.valueOf(cause.getMessage()));
+        }
         String reason =
                 switch (cause.reason()) {
                     case OVERLOADED -> "the store is overloaded";

@@ -42,6 +42,7 @@ public interface EventLogs {
      * @param body must not be modified afterwards
      * @return a future that completes when this node and the connected nodes have written the
      *     event, or {@code null} if the service has stopped and does not record the event
+     * @throws WampException if the disk has no room for the event or hangs; no log has changed
      */
     @Nullable CompletableFuture<Void> append(
             List<LogId> logs, long publication, Uri topic, byte[] body);

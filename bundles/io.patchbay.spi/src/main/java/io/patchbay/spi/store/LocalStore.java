@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The unreplicated store on this node's disk. Only the replication bundle uses it, to provide the
@@ -42,6 +43,15 @@ public interface LocalStore extends Store {
 
     /** Returns the error with which commits currently fail, or empty if the disk is usable. */
     Optional<StoreException> failure();
+
+    /**
+     * Starts a write for a client, unless the disk hangs. The result fails with {@link
+     * StoreException.Reason#TIMED_OUT} if the disk hangs before the write completes. Unlike a
+     * failed commit, such a write may still take effect.
+     */
+    default <T> CompletionStage<T> failOnStall(Supplier<CompletionStage<T>> write) {
+        return write.get();
+    }
 
     /** Adds an observer of all subsequent changes, including those of a restore. */
     ListenerRegistration observe(RecordObserver observer);

@@ -27,6 +27,9 @@ public final class StoreException extends RuntimeException {
          * shown to clients.
          */
         QUOTA_EXCEEDED,
+        /** The disk hangs during the write, which may still take effect. */
+        TIMED_OUT,
+
         /** A backup could not be written or read; nothing was changed. */
         BACKUP,
         /**

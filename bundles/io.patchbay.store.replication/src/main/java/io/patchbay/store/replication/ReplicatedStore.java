@@ -139,7 +139,8 @@ final class ReplicatedStore implements Store {
         boolean isUserData =
                 origin == WriteOrigin.USER
                         && changes.stream().map(Change::map).anyMatch(Replica::isReplicated);
-        return ifWritable(isUserData, () -> submit(expected, changes, origin));
+        return local.failOnStall(
+                () -> ifWritable(isUserData, () -> submit(expected, changes, origin)));
     }
 
     private CompletionStage<Boolean> submit(

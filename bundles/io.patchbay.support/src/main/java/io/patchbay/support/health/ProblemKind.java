@@ -36,6 +36,22 @@ public enum ProblemKind {
     /** Acknowledged data is corrupt or missing on this node. Subject: its kind and owner. */
     DATA_DAMAGED(Severity.ERROR, "check the disk, and start the nodes that have another copy"),
 
+    /** Reads or writes take long, or do not return. Subject: the mount point. */
+    DISK_SLOW(Severity.ERROR, "check the disk and what else uses it, or stop the node"),
+
+    /** A realm's events are refused, because its share of a disk is full. Subject: the realm. */
+    DISK_SHARE_FULL(
+            Severity.ERROR,
+            "add disk space, lower the realm's history limits, or drain its queues"),
+
+    /** A realm's share or a whole disk is nearly full. Subject: the realm or the mount point. */
+    DISK_SPACE_LOW(
+            Severity.WARNING,
+            "free or add disk space, or lower the limits of histories and queues"),
+
+    /** The limits of a realm's histories and queues exceed its share. Subject: the realm. */
+    DISK_OVERCOMMITTED(Severity.WARNING, "lower their bytes_max, or add disk space"),
+
     /** The stored records of a realm have used most of their quota. Subject: the realm. */
     RECORD_QUOTA_LOW(
             Severity.WARNING,

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -34,6 +35,9 @@ import java.util.zip.CRC32C;
  * are an interrupted write, and are truncated on open. Those before it are a <em>hole</em>, which
  * goes to {@link DamageReports} and which readers skip until it is {@linkplain #repair repaired}.
  * Holes are found on open, by readers and by {@link #verify}.
+ *
+ * <p>The files of an open journal are charged to its realm. A commit is never refused, so writers
+ * first call {@link Disk#tryReserve}, while they can still refuse a record without losing it.
  */
 public final class Journal implements AutoCloseable {
     public static final int HEADER_BYTES = 12;
@@ -49,6 +53,12 @@ public final class Journal implements AutoCloseable {
     private final Path folder;
     private final DataOwner owner;
     private final CommitMark mark;
+    private final Disk disk;
+
+    /** The charged size of each segment by start position. Guards itself and {@link #isCharged}. */
+    private final Map<Long, Long> segmentSizes = new HashMap<>();
+
+    private boolean isCharged = true;
     private final RangeSet holes = new RangeSet();
 
     /** The reported holes that were not repaired, including those that have been deleted since. */
@@ -91,18 +101,21 @@ public final class Journal implements AutoCloseable {
             throws IOException {
         Files.createDirectories(directory);
         var mark = new CommitMark(markFile);
+        Disk disk = Disk.open(directory);
         try {
-            return new Journal(directory, mark, segmentBytes, owner);
+            return new Journal(directory, mark, disk, segmentBytes, owner);
         } catch (IOException | RuntimeException e) {
+            disk.close();
             mark.close();
             throw e;
         }
     }
 
-    private Journal(Path directory, CommitMark mark, long segmentBytes, DataOwner owner)
+    private Journal(Path directory, CommitMark mark, Disk disk, long segmentBytes, DataOwner owner)
             throws IOException {
         this.folder = directory;
         this.mark = mark;
+        this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.owner = owner;
         try (Stream<Path> paths = Files.list(directory)) {
@@ -126,6 +139,25 @@ public final class Journal implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             activeSegment.close();
             throw e;
+        }
+        segments.forEach((position, file) -> segmentSizes.put(position, file.toFile().length()));
+        disk.budget().charge(owner, 1, chargedBytes());
+    }
+
+    private long chargedBytes() {
+        return segmentSizes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Charges the new size of a segment, which is 0 if it was deleted. */
+    private void setSegmentSize(long segment, long bytes) {
+        synchronized (segmentSizes) {
+            Long previous =
+                    bytes == 0 ? segmentSizes.remove(segment) : segmentSizes.put(segment, bytes);
+            long growth = bytes - (previous == null ? 0 : previous);
+            if (isCharged) {
+                disk.budget().charge(owner, 0, growth);
+                disk.budget().onWritten(Math.max(0, growth));
+            }
         }
     }
 
@@ -275,13 +307,16 @@ public final class Journal implements AutoCloseable {
     private void overwrite(Map.Entry<Long, Path> segment, List<JournalRecord> records)
             throws IOException {
         var encoded = new ByteSink();
-        try (var file = FileChannel.open(segment.getValue(), CREATE, WRITE)) {
+        Disk.Lease operation = disk.beginOperation();
+        try (operation;
+                var file = FileChannel.open(segment.getValue(), CREATE, WRITE)) {
             for (JournalRecord record : records) {
                 encoded.reset();
                 encode(encoded, record.position(), record.bytes(), record.bytes().length);
                 write(file, encoded, record.position() - segment.getKey());
             }
             file.force(false);
+            setSegmentSize(segment.getKey(), file.size());
         }
         PrivateFiles.syncDirectory(folder);
     }
@@ -295,7 +330,10 @@ public final class Journal implements AutoCloseable {
 
     /** Synchronized, because the thread that deletes need not be the one that appends. */
     private synchronized void writeMark(boolean isSynced) throws IOException {
-        mark.write(new Range(start, end), isSynced);
+        Disk.Lease operation = disk.beginOperation();
+        try (operation) {
+            mark.write(new Range(start, end), isSynced);
+        }
     }
 
     /** Returns whether the bytes from the position on are what an interrupted write leaves. */
@@ -364,16 +402,18 @@ public final class Journal implements AutoCloseable {
             }
             return;
         }
-        try {
+        Disk.Lease operation = disk.beginOperation();
+        try (operation) {
             if (hasSkippedAhead) {
-                writeMark(
-                        true); // or the skipped positions would count as lost after a machine crash
+                // Otherwise the skipped positions would count as lost after a machine crash.
+                writeMark(true);
                 hasSkippedAhead = false;
             }
             if (needsNewSegment(isSynced)) {
                 startSegment();
             }
             write(activeSegment, batch, end - activeSegmentStart);
+            setSegmentSize(activeSegmentStart, end - activeSegmentStart + batch.length());
             if (isSynced) {
                 activeSegment.force(false);
             }
@@ -388,7 +428,7 @@ public final class Journal implements AutoCloseable {
 
     /** A deleted file still accepts writes. Next to a sync, looking for it costs little. */
     private boolean needsNewSegment(boolean isSynced) {
-        return end - activeSegmentStart >= segmentBytes
+        return end - activeSegmentStart >= Math.min(segmentBytes, disk.budget().maxSegmentBytes())
                 || isActiveSegmentDamaged
                 || (isSynced && !Files.exists(segments.lastEntry().getValue()));
     }
@@ -401,10 +441,57 @@ public final class Journal implements AutoCloseable {
         full.close();
     }
 
-    /** Returns whether the active segment holds data and the disk has little room for more. */
-    public boolean isLowOnSpace() {
-        return end - activeSegmentStart >= MIN_RECLAIM_BYTES
-                && folder.toFile().getUsableSpace() < 2 * segmentBytes;
+    /**
+     * Returns whether the realm may grow on this file system, for writers that cannot reserve space
+     * because they do not know the size in advance. Any thread may call it, and it does not block.
+     */
+    public boolean hasRoom() {
+        return disk.budget().hasRoom(owner, 1, false);
+    }
+
+    /**
+     * Reserves space as {@link Disk#tryReserve} does.
+     *
+     * @throws IOException if the records are refused, which is counted and leaves the journal
+     *     usable
+     */
+    public Disk.Lease reserve(int records, long contentBytes, boolean isDraining)
+            throws IOException {
+        long bytes = (long) records * HEADER_BYTES + contentBytes;
+        Disk.Lease space = records == 0 ? () -> {} : disk.tryReserve(owner, bytes, isDraining);
+        if (space == null) {
+            throw new IOException(disk.refuse(owner, records));
+        }
+        return space;
+    }
+
+    /** Returns the file system, which stays open as long as the journal. */
+    public Disk disk() {
+        return disk;
+    }
+
+    public DataOwner owner() {
+        return owner;
+    }
+
+    /**
+     * Declares the size to which the owner limits the sum of its journals. A problem is raised if
+     * the limits do not fit. An owner that has reached its limit keeps its space when other realms
+     * grow.
+     */
+    public void setLimit(long bytes) {
+        disk.budget().setLimit(owner, bytes);
+    }
+
+    /** Returns whether all records are deleted, but the active segment still takes much space. */
+    public boolean isReclaimable() {
+        return start == end && end - segments.lastKey() >= MIN_RECLAIM_BYTES;
+    }
+
+    /** Deletes all records and frees their space. Requires the writing thread. */
+    public void clear() throws IOException {
+        startSegment();
+        deleteBefore(end);
     }
 
     /** Returns the number of bytes that are appended and not yet committed. */
@@ -471,7 +558,9 @@ public final class Journal implements AutoCloseable {
         if (hasSegmentBefore(start)) {
             writeMark(true); // or the files would count as lost after a machine crash
             while (hasSegmentBefore(start)) {
-                Files.deleteIfExists(segments.pollFirstEntry().getValue());
+                Map.Entry<Long, Path> oldest = segments.pollFirstEntry();
+                setSegmentSize(oldest.getKey(), 0);
+                Files.deleteIfExists(oldest.getValue());
             }
         }
     }
@@ -498,7 +587,14 @@ public final class Journal implements AutoCloseable {
     @Override
     public void close() throws IOException {
         isUnwritable = true;
-        try (mark) {
+        synchronized (segmentSizes) {
+            if (isCharged) {
+                isCharged = false;
+                disk.budget().charge(owner, -1, -chargedBytes());
+            }
+        }
+        try (disk;
+                mark) {
             activeSegment.close();
         }
     }

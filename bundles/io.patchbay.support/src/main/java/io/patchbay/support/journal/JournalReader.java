@@ -226,7 +226,10 @@ public final class JournalReader implements AutoCloseable {
             return -1;
         }
         target.limit((int) Math.min(target.limit(), target.position() + available));
-        return channel.read(target, from - segmentStart);
+        Disk.Lease operation = journal.disk().beginOperation();
+        try (operation) {
+            return channel.read(target, from - segmentStart);
+        }
     }
 
     @Override

@@ -215,4 +215,33 @@ class JournalTest {
             assertThat(records(journal)).containsExactly("one", "three");
         }
     }
+
+    @Test
+    void chargesSegmentsToRealmWhileOpen(@TempDir Path root) throws IOException {
+        var owner = new DataOwner(DataOwner.Kind.QUEUE, "charged", "q");
+        try (Disk disk = Disk.open(root)) {
+            try (Journal written = Journal.open(root, 100, owner)) {
+                for (int i = 0; i < 3; i++) {
+                    written.append(new byte[88], 88);
+                    written.commit();
+                }
+                assertThat(chargedBytes(disk)).isEqualTo(300);
+                written.deleteBefore(100);
+                assertThat(chargedBytes(disk)).isEqualTo(200);
+            }
+            assertThat(chargedBytes(disk)).isZero();
+            try (Journal reopened = Journal.open(root, 100, owner)) {
+                assertThat(chargedBytes(disk)).isEqualTo(200);
+                reopened.clear();
+                assertThat(chargedBytes(disk)).isZero();
+            }
+        }
+    }
+
+    private static long chargedBytes(Disk disk) {
+        return disk.budget().usage("").realms().stream()
+                .filter(realm -> realm.uri().equals("charged"))
+                .mapToLong(DiskUsage.Realm::usedBytes)
+                .sum();
+    }
 }
