@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,6 +28,8 @@ final class CommitMark implements AutoCloseable {
     /** Opened by the first write, because many journals are only read. */
     private @Nullable FileChannel file;
 
+    private boolean isClosed;
+
     CommitMark(Path path) {
         this.path = path;
     }
@@ -45,11 +48,18 @@ final class CommitMark implements AutoCloseable {
 
     /** Creates or replaces the file durably. */
     synchronized void create(Range committed) throws IOException {
+        if (file != null) {
+            file.close(); // it may have been deleted
+            file = null;
+        }
         write(committed, true);
         PrivateFiles.syncDirectory(path.toAbsolutePath().resolveSibling(""));
     }
 
     synchronized void write(Range committed, boolean isSynced) throws IOException {
+        if (isClosed) {
+            throw new ClosedChannelException();
+        }
         if (file == null) {
             file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }
@@ -68,6 +78,7 @@ final class CommitMark implements AutoCloseable {
 
     @Override
     public synchronized void close() throws IOException {
+        isClosed = true;
         if (file != null) {
             file.close();
         }

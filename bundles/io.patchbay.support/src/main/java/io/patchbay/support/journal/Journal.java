@@ -71,7 +71,6 @@ public final class Journal implements AutoCloseable {
     /** The segment files by start position. */
     private final ConcurrentSkipListMap<Long, Path> segments = new ConcurrentSkipListMap<>();
 
-    private final CRC32C checksum = new CRC32C();
     private ByteSink batch = new ByteSink();
     private FileChannel activeSegment;
     private long activeSegmentStart;
@@ -235,6 +234,18 @@ public final class Journal implements AutoCloseable {
         }
     }
 
+    /**
+     * Reports and replaces a mark that was damaged or deleted while open. Any thread may call it.
+     */
+    public synchronized void verifyMark() throws IOException {
+        if (!isUnwritable && mark.read() == null) {
+            DamageReports.report(
+                    owner, folder.resolve("committed"), 0, "the commit mark is corrupt or missing");
+            Files.createDirectories(folder);
+            mark.create(new Range(start, end));
+        }
+    }
+
     /** Turns whole records into a hole, and reports it. Any thread may call it. */
     public void markDamaged(long from, long to) {
         long first = Math.max(from, start);
@@ -270,7 +281,7 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Fills holes durably with the records of another copy, and ignores the records that are not
-     * missing. Requires the writing thread.
+     * missing. May run concurrently with writes, but not with {@link #deleteBefore}.
      *
      * @return the records that were written
      */
@@ -370,13 +381,13 @@ public final class Journal implements AutoCloseable {
         return position;
     }
 
-    private void encode(ByteSink sink, long position, byte[] record, int length) {
+    private static void encode(ByteSink sink, long position, byte[] record, int length) {
         int offset = sink.length();
         sink.putInt(0);
         sink.putInt(length);
         sink.putInt((int) position);
         sink.put(record, 0, length);
-        checksum.reset();
+        var checksum = new CRC32C();
         checksum.update(sink.array(), offset + 4, HEADER_BYTES - 4 + length);
         ByteArrayAccess.putInt(sink.array(), offset, (int) checksum.getValue());
     }

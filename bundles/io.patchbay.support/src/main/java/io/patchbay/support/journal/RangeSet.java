@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** Disjoint ranges of positions. Thread-safe. */
-final class RangeSet {
+public final class RangeSet {
     /** Bounds the memory for a disk that is damaged throughout. Further ranges join a neighbor. */
     private static final int MAX_RANGES = 16_384;
 
@@ -15,7 +15,7 @@ final class RangeSet {
     private volatile long bytes;
 
     /** Adds positions, and returns how many were new. */
-    synchronized long add(long start, long end) {
+    public synchronized long add(long start, long end) {
         if (start >= end) {
             return 0;
         }
@@ -37,7 +37,7 @@ final class RangeSet {
     }
 
     /** Removes positions, and returns how many were present. */
-    synchronized long remove(long start, long end) {
+    public synchronized long remove(long start, long end) {
         long before = bytes;
         for (Range next = firstAfter(start);
                 next != null && next.start() < end;
@@ -72,7 +72,8 @@ final class RangeSet {
         }
     }
 
-    synchronized List<Range> toList() {
+    /** Returns the ranges in ascending order. */
+    public synchronized List<Range> toList() {
         return List.copyOf(byEnd.values());
     }
 

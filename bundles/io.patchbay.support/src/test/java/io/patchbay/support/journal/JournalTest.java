@@ -138,6 +138,21 @@ class JournalTest {
         }
     }
 
+    @Test
+    void reportsAndReplacesMarkThatIsDeletedWhileOpen(@TempDir Path other) throws IOException {
+        var owner = new DataOwner(DataOwner.Kind.QUEUE, "shop", "open-mark");
+        try (Journal journal = Journal.open(other, 1000, owner)) {
+            Files.delete(other.resolve("committed"));
+            journal.verifyMark();
+            journal.append(new byte[1], 1);
+            journal.commit();
+
+            assertThat(hasProblem(owner)).isTrue();
+            assertThat(new CommitMark(other.resolve("committed")).read())
+                    .isEqualTo(new Range(0, journal.end()));
+        }
+    }
+
     private static boolean hasProblem(DataOwner owner) {
         return NodeHealth.problems().stream()
                 .anyMatch(problem -> problem.subject().equals(owner.subject()));
