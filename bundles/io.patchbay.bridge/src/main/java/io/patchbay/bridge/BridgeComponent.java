@@ -158,6 +158,7 @@ public final class BridgeComponent
         bridges.reloadSecrets();
         bridges.reportFailingLinks();
         replicator.tick();
+        replicationCondition(); // ends the startup even if nobody asks for readiness
         stateEvents.publishChanges(bridges, events);
         for (RunningMapping mapping : bridges.mappings()) {
             errorLogger.update(
@@ -173,6 +174,7 @@ public final class BridgeComponent
     @Override
     public void stopSources() {
         bridges.stopSources();
+        replicator.flush();
     }
 
     @Deactivate
@@ -253,6 +255,7 @@ public final class BridgeComponent
     void removeCluster(Cluster cluster) {
         shardAssignment.disconnect(cluster);
         bridges.awaitSourcesSettled(); // while the links to other nodes are still open
+        replicator.flush();
         replicator.disconnect(cluster);
     }
 
@@ -293,6 +296,11 @@ public final class BridgeComponent
 
     @Override
     public Optional<String> unmetCondition() {
-        return controller.unmetCondition();
+        return controller.unmetCondition().or(this::replicationCondition);
+    }
+
+    /** The mappings and the other nodes are known only when routing is ready. */
+    private Optional<String> replicationCondition() {
+        return isRoutingReady() ? replicator.unmetCondition() : Optional.empty();
     }
 }

@@ -45,10 +45,7 @@ final class BridgeMetrics {
                 "returned_total",
                 "Events and records left on disk, with the broker or to another node",
                 stats.returned.sum());
-        sink.counter(
-                "corrupt_bytes_total",
-                "Damaged bytes skipped in the queue and dead-letter files",
-                mapping.corruptBytes());
+
         sink.counter(
                 "delivered_total",
                 "Events and records accepted by the destination",

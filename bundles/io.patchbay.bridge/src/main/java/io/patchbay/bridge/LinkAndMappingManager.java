@@ -13,6 +13,7 @@ import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.outbound.MappingSubscription;
 import io.patchbay.bridge.outbound.OutboundMapping;
+import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
@@ -489,6 +490,8 @@ final class LinkAndMappingManager implements AutoCloseable {
         try {
             long remaining = removed.remainingEvents();
             if (remaining == 0) {
+                QueueJournal.delete(removed.directory().resolve("queue"));
+                QueueJournal.delete(removed.directory().resolve("dead-letters"));
                 deleteRecursively(removed.directory());
             } else {
                 LOG.warn(

@@ -16,7 +16,4 @@ public interface FailoverTarget {
      * queue lacks capacity.
      */
     CompletionStage<Void> takeOver(List<QueuedEvent> events);
-
-    /** Counts damaged bytes that were skipped in the replica of the failed node's queue. */
-    default void onCorruption(long bytes) {}
 }

@@ -1,9 +1,12 @@
 package io.patchbay.bridge.failover;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.bridge.failover.QueueReplicationMessage.BacklogQuery;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Repair;
 import io.patchbay.bridge.queue.OutboxReplica;
-import io.patchbay.bridge.queue.QueuedEventCodec;
+import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.support.journal.Disk;
+import io.patchbay.support.journal.JournalRecord;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -20,22 +24,67 @@ import java.util.function.Function;
  * their events to the local queues when those nodes fail. Confined to the {@link QueueReplicator}
  * loop.
  *
- * @param failoverTargets looks up a local mapping by name
+ * @param failoverTargets looks up a local queue by name
  * @param failoverTimeout how long a node must be unreachable before its queue is taken over
  */
 record QueueFollower(
         QueueReplicaStore replicas,
         QueuePeers peers,
-        Function<String, Optional<FailoverTarget>> failoverTargets,
-        QueuedEventCodec codec,
+        Function<String, Optional<Importer>> failoverTargets,
         Duration failoverTimeout,
         EventLoopExecutor loop) {
     private static final Logger LOG = LoggerFactory.getLogger(QueueFollower.class);
 
     private static final int TRANSFER_BATCH_BYTES = 1 << 20;
 
-    /** Reports to a newly connected node how much of its queues was taken over. */
-    void onPeerConnected(QueuePeer peer) {
+    /** Adds the records of a replica to a local queue. */
+    @FunctionalInterface
+    interface Importer {
+        /** The stage completes with the number of entries when they are durable. */
+        CompletionStage<Integer> takeOver(OutboxReplica source, List<JournalRecord> records)
+                throws IOException;
+    }
+
+    /** Returns the size of the replicas that may be the only copy, and prepares their failover. */
+    long onBacklogQuery(BacklogQuery query) {
+        long bytes = 0;
+        for (QueueReplica replica : replicas.all()) {
+            String leader = replica.queue.node();
+            boolean isPresent = query.nodes().contains(leader);
+            replica.isLeaderReplaced |= query.isNew() && !isPresent;
+            boolean isFollowing = isPresent && !replica.isOrphan && fetcherOf(replica) != null;
+            if (!isFollowing
+                    && (isPresent || canFailOver(replica))
+                    && failoverTargets.apply(replica.queue.name()).isPresent()) {
+                bytes += replica.bytes();
+            }
+        }
+        return bytes;
+    }
+
+    /** Dead letters are not urgent, so they stay with a node that only restarts. */
+    private static boolean canFailOver(QueueReplica replica) {
+        return !replica.queue.isDeadLetters() || replica.isOrphan || replica.isLeaderReplaced;
+    }
+
+    private @Nullable HoleFetcher fetcherOf(QueueReplica replica) {
+        HoleFetcher fetcher = replica.fetcher;
+        return fetcher != null && peers.all().contains(fetcher.peer) ? fetcher : null;
+    }
+
+    void onRepair(QueuePeer peer, Repair repair) throws IOException {
+        QueueReplica replica = replicas.find(repair.queue()).orElse(null);
+        // A transfer in progress will acknowledge the holes that it has passed.
+        if (replica != null
+                && replica.fetcher != null
+                && !replica.isTransferring
+                && replica.fetcher.onRepair(replica.outbox, repair, loop.nanoTime())) {
+            reportProgress(replica, peer);
+        }
+    }
+
+    /** Reports the state of all replicas of a node's queues to that node. */
+    void reportReplicas(QueuePeer peer) {
         for (QueueReplica replica : replicas.all()) {
             if (replica.queue.node().equals(peer.node().name())) {
                 reportProgress(replica, peer);
@@ -57,7 +106,11 @@ record QueueFollower(
     void applyRecords(QueuePeer peer, QueueReplicationMessage.Records update) throws IOException {
         QueueReplica replica = replicas.open(update.queue(), loop.nanoTime());
         OutboxReplica content = replica.outbox;
-        content.acknowledge(update.acknowledgedPosition());
+        if (fetcherOf(replica) == null) {
+            replica.fetcher = new HoleFetcher(peer, replica.queue);
+        }
+        replicas.acknowledge(
+                replica.queue, content, update.acknowledgedPosition(), update.missing());
         if (update.startPosition() <= content.end()) {
             Disk.Lease space = content.reserve(update.records());
             try (space) {
@@ -67,6 +120,7 @@ record QueueFollower(
                 content.commit();
             }
         }
+        replica.sequence = update.sequence();
         reportProgress(replica, peer);
     }
 
@@ -77,7 +131,7 @@ record QueueFollower(
     void release(QueueReplicationMessage.Release release) throws IOException {
         QueueReplica replica = replicas.find(release.queue()).orElse(null);
         if (replica != null && release.canDiscard()) {
-            replicas.delete(replica);
+            replicas.discard(replica, release.missing());
         } else if (replica != null) {
             replica.isOrphan = true;
             transfer(replica);
@@ -94,13 +148,17 @@ record QueueFollower(
         if (local == null || local.isTransferring) {
             return;
         }
-        local.outbox.acknowledge(progress.acknowledgedPosition());
+        replicas.acknowledge(
+                local.queue,
+                local.outbox,
+                Math.min(progress.acknowledgedPosition(), local.outbox.end()),
+                progress.missing());
         long bytesAhead = local.outbox.end() - progress.end();
         boolean winsTie = peers.localNodeName().compareTo(other.node().name()) < 0;
         if (bytesAhead > 0 || (bytesAhead == 0 && winsTie)) {
             other.send(local.progress());
         } else if (!peers.isReachable(local.queue.node())) {
-            replicas.delete(local);
+            replicas.discard(local, progress.missing());
         }
     }
 
@@ -123,9 +181,14 @@ record QueueFollower(
     }
 
     private void checkFailover(QueueReplica replica) {
+        HoleFetcher fetcher = fetcherOf(replica);
+        if (fetcher != null) {
+            fetcher.poll(replica.outbox.files().journal(), loop.nanoTime());
+        }
         if (peers.isReachable(replica.queue.node()) || !peers.canDetectFailures()) {
             replica.leaderLastSeenNanos = loop.nanoTime();
             replica.isAnnounced = false;
+            replica.isLeaderReplaced = false;
             replica.transferredEvents = 0;
         }
         if (replica.isOrphan || (replica.isAnnounced && !replica.isEmpty())) {
@@ -139,23 +202,36 @@ record QueueFollower(
     private boolean isFailoverDue(QueueReplica replica) {
         long unseenNanos = loop.nanoTime() - replica.leaderLastSeenNanos;
         boolean isTimedOut = unseenNanos > failoverTimeout.toNanos();
-        return replica.isOrphan || (isTimedOut && !peers.isReachable(replica.queue.node()));
+        return replica.isOrphan
+                || (isTimedOut && canFailOver(replica) && !peers.isReachable(replica.queue.node()));
     }
 
     /** Transfers the next batch of unacknowledged events to the local queue if failover is due. */
     private void transfer(QueueReplica replica) {
-        FailoverTarget failoverTarget = failoverTargets.apply(replica.queue.mapping()).orElse(null);
+        Importer failoverTarget = failoverTargets.apply(replica.queue.name()).orElse(null);
         if (failoverTarget == null || replica.isTransferring || !isFailoverDue(replica)) {
             return;
         }
         try {
-            OutboxReplica.EventBatch batch = replica.outbox.readOldest(codec, TRANSFER_BATCH_BYTES);
-            if (batch.events().isEmpty()) {
+            OutboxReplica source = replica.outbox;
+            QueueJournal.Batch batch =
+                    source.files()
+                            .read(
+                                    source.acknowledgedPosition(),
+                                    source.end(),
+                                    TRANSFER_BATCH_BYTES);
+            source.files().markSkipped(source.files().journal().holes(), batch.end());
+            if (batch.records().isEmpty()) {
                 acknowledge(replica, batch);
             } else {
+                CompletionStage<Integer> stored = failoverTarget.takeOver(source, batch.records());
                 replica.isTransferring = true;
-                CompletionStage<Void> stored = failoverTarget.takeOver(batch.events());
-                stored.whenCompleteAsync((done, e) -> onBatchTransferred(replica, batch, e), loop);
+                stored.whenCompleteAsync(
+                        (count, e) -> {
+                            replica.transferredEvents += e == null ? count : 0;
+                            onBatchTransferred(replica, batch, e);
+                        },
+                        loop);
             }
         } catch (IOException e) {
             deferTransfer(replica, e);
@@ -163,14 +239,14 @@ record QueueFollower(
     }
 
     private void onBatchTransferred(
-            QueueReplica replica, OutboxReplica.EventBatch batch, @Nullable Throwable failure) {
+            QueueReplica replica, QueueJournal.Batch batch, @Nullable Throwable failure) {
         replica.isTransferring = false;
-        if (replicas.find(replica.queue).isEmpty()) {
+        if (!replicas.all().contains(replica)) {
             return; // the replica was deleted during the transfer
         }
         try {
             if (failure == null) {
-                replica.transferredEvents += batch.events().size();
+
                 acknowledge(replica, batch);
             } else {
                 deferTransfer(replica, failure);
@@ -189,18 +265,8 @@ record QueueFollower(
         replica.hasTransferFailed = true;
     }
 
-    private void acknowledge(QueueReplica replica, OutboxReplica.EventBatch batch)
-            throws IOException {
-        if (batch.corruptBytes() > 0) {
-            LOG.error(
-                    "Mapping {}: skipped {} corrupt bytes in the replica of the queue of node {}; their events are lost",
-                    replica.queue.mapping(),
-                    batch.corruptBytes(),
-                    replica.queue.node());
-            failoverTargets
-                    .apply(replica.queue.mapping())
-                    .ifPresent(target -> target.onCorruption(batch.corruptBytes()));
-        }
+    private void acknowledge(QueueReplica replica, QueueJournal.Batch batch) throws IOException {
+
         replica.hasTransferFailed = false;
         replica.outbox.acknowledge(batch.end());
         if (replica.isEmpty()) {
@@ -213,9 +279,10 @@ record QueueFollower(
     private void finishFailover(QueueReplica replica) throws IOException {
         if (replica.transferredEvents > 0) {
             LOG.info(
-                    "Mapping {}: took over {} queued events from node {}",
+                    "Mapping {}: took over {} {} from node {}",
                     replica.queue.mapping(),
                     replica.transferredEvents,
+                    replica.queue.isDeadLetters() ? "dead letters" : "queued events",
                     replica.queue.node());
             replica.transferredEvents = 0;
         }

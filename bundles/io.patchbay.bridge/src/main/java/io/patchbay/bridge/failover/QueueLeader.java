@@ -2,27 +2,31 @@ package io.patchbay.bridge.failover;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Records;
-import io.patchbay.bridge.queue.DurableOutbox;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Repair;
+import io.patchbay.bridge.queue.QueueJournal;
+import io.patchbay.bridge.queue.ReplicatedQueue;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.RendezvousHash;
-import io.patchbay.support.journal.JournalReader;
+import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.support.journal.Range;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 
 /**
  * The leader side of queue replication. Sends the new records and acknowledged position of a local
@@ -30,36 +34,69 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * QueueReplicator} loop unless noted otherwise.
  */
 final class QueueLeader {
-    private static final int BATCH_BYTES = 512 << 10;
+    /** How long to wait for the previous follower or a repair, because the peer may be down. */
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(10);
 
-    /** How long to wait at startup for the previous follower, which may be down too. */
-    private static final Duration FOLLOWER_REPORT_TIMEOUT = Duration.ofSeconds(10);
+    /** How long the start of this node's cluster service may extend the wait for a repair. */
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The time after which a reply is late, if publishers wait for it. */
+    private static final Duration SLOW_REPLY = Duration.ofMillis(200);
+
+    /** The total duration of consecutive late replies at which another follower is tried. */
+    private static final Duration SLOW_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The time without a reply after which a follower counts as unavailable. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a slow node is avoided. Each change of the follower copies the backlog. */
+    private static final Duration SLOW_NODE_PAUSE = Duration.ofSeconds(60);
+
+    private static final Duration WAITER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration COMPARE_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueLeader.class);
 
-    final String mapping;
-    final DurableOutbox outbox;
+    final String name;
+    final ReplicatedQueue queue;
+    private final QueueJournal files;
     private final QueuePeers peers;
-
-    /** Persists the name of the last follower across restarts. */
-    private final Path followerFile;
-
+    private final QueueReplicaStore replicas;
     private final EventLoopExecutor loop;
-    private final long reportDeadline;
+    private final long startNanos;
+    private final long initialEnd;
+
+    /** The connected peers that have reported a replica of the current journal. */
+    private final Map<QueuePeer, HoleFetcher> holders = new HashMap<>();
+
+    /**
+     * The highest position sent to each node. A higher report means that this node has lost data.
+     */
+    private final Map<String, Long> sentPositions = new HashMap<>();
+
+    /** When each node was found to be slow. */
+    private final Map<String, Long> slowNodes = new HashMap<>();
+
+    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
     /** The node that may have taken over events while this node was down, or an empty string. */
     private volatile String awaitedFollower;
 
     private volatile @Nullable QueuePeer follower;
-    private @Nullable JournalReader reader;
+    private boolean isClosed;
+    private long journalId;
 
-    /** The follower has all records before this position. */
+    /** The end of the follower's replica. */
     private volatile long replicatedPosition;
 
-    /** The end position that the follower should report. Valid while {@code isInFlight} is set. */
-    private long expectedPosition;
-
+    private volatile long followerHoleBytes;
     private boolean isInFlight;
+
+    /** Starts at random, so that a report from before a restart is not taken for a reply. */
+    private long sequence = ThreadLocalRandom.current().nextLong();
+
+    private long sentNanos;
+    private long lateNanos;
 
     /** The acknowledged position last sent to the follower, or -1 for a new follower. */
     private long sentAckPosition;
@@ -67,43 +104,38 @@ final class QueueLeader {
     /** The end of a record too large to replicate. Replication resumes after it is acknowledged. */
     private long oversizedRecordEnd;
 
-    /** The end of the queue when the follower was selected. */
+    /** The end of the queue when the follower was selected, or events were last taken over. */
     private long catchUpPosition;
 
-    /**
-     * The highest position that a follower can have. A higher report means that this node has lost
-     * data.
-     */
-    private long sentPosition;
-
-    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+    /** When a repair last made progress or was not needed. */
+    private long repairNanos;
 
     /** A future that completes when the queue is replicated up to a position. */
-    private record Waiter(long position, CompletableFuture<Void> done) {}
+    private record Waiter(long position, long sinceNanos, CompletableFuture<Void> done) {}
 
     QueueLeader(
-            String mapping,
-            DurableOutbox outbox,
-            Path followerFile,
+            String name,
+            ReplicatedQueue queue,
             QueuePeers peers,
-            EventLoopExecutor loop)
-            throws IOException {
-        this.mapping = mapping;
-        this.outbox = outbox;
-        this.followerFile = followerFile;
+            QueueReplicaStore replicas,
+            EventLoopExecutor loop) {
+        this.name = name;
+        this.queue = queue;
+        this.files = queue.files();
         this.peers = peers;
+        this.replicas = replicas;
         this.loop = loop;
-        this.reportDeadline = loop.nanoTime() + FOLLOWER_REPORT_TIMEOUT.toNanos();
-        this.sentPosition = outbox.end();
-        this.awaitedFollower = outbox.size() == 0 ? "" : lastFollower();
+        this.startNanos = loop.nanoTime();
+        this.repairNanos = startNanos;
+        this.journalId = files.id();
+        Journal journal = files.journal();
+        this.initialEnd = journal.end();
+        this.awaitedFollower =
+                journal.start() == initialEnd && !journal.isEndUncertain() ? "" : files.follower();
     }
 
-    private String lastFollower() throws IOException {
-        try {
-            return Files.readString(followerFile);
-        } catch (NoSuchFileException e) {
-            return "";
-        }
+    private boolean hasElapsed(long sinceNanos, Duration duration) {
+        return loop.nanoTime() - sinceNanos >= duration.toNanos();
     }
 
     /**
@@ -111,7 +143,7 @@ final class QueueLeader {
      * Thread-safe.
      */
     boolean isAwaitingFollower() {
-        return !awaitedFollower.isEmpty() && reportDeadline - loop.nanoTime() > 0;
+        return !awaitedFollower.isEmpty() && !hasElapsed(startNanos, PEER_TIMEOUT);
     }
 
     /** Returns the follower's node name, or an empty string if there is none. Thread-safe. */
@@ -122,133 +154,235 @@ final class QueueLeader {
 
     /** Returns the number of unacknowledged bytes that exist only on this node. Thread-safe. */
     long unreplicatedBytes() {
-        return outbox.end() - (follower == null ? outbox.acknowledgedPosition() : safePosition());
+        return unreplicatedBytesBefore(files.journal().end());
     }
 
-    /** Returns the position before which all events are replicated or acknowledged. */
+    private long unreplicatedBytesBefore(long end) {
+        return follower == null
+                ? queuedBytes()
+                : Math.max(0, end - safePosition())
+                        + Math.max(0, followerHoleBytes - files.holeBytes());
+    }
+
+    private long queuedBytes() {
+        long start = files.journal().start();
+        return files.journal().end() - start;
+    }
+
+    /** Returns the bytes that lack a second copy on the given nodes, apart from the usual lag. */
+    long backlogBytes(Set<String> nodes) {
+        QueuePeer current = follower;
+        return current != null && peers.all().contains(current) && nodes.contains(follower())
+                ? unreplicatedBytesBefore(catchUpPosition)
+                        + (files.isAwaitingRepair() ? files.holeBytes() : 0)
+                : queuedBytes();
+    }
+
+    /** Adds the events that were just taken over to the backlog. */
+    void onTakeover() {
+        catchUpPosition = files.journal().end();
+    }
+
+    /** Returns the position before which all readable events are replicated or acknowledged. */
     private long safePosition() {
-        return Math.max(replicatedPosition, outbox.acknowledgedPosition());
+        long position = Math.max(replicatedPosition, files.journal().start());
+        Range hole = files.journal().holeAfter(position);
+        return hole != null && hole.start() <= position ? hole.end() : position;
     }
 
-    private QueueId queueId() {
-        return new QueueId(peers.localNodeName(), mapping, outbox.journalId());
+    QueueId queueId() {
+        return new QueueId(peers.localNodeName(), name, files.id());
     }
 
     /**
      * Returns a stage that completes when all currently queued events are replicated or
-     * acknowledged, or when no follower is available. Thread-safe.
+     * acknowledged, or when no follower is available. It fails if copying takes too long.
+     * Thread-safe.
      */
     CompletionStage<Void> whenReplicated() {
-        var waiter = new Waiter(outbox.end(), new CompletableFuture<>());
+        var waiter = new Waiter(files.journal().end(), loop.nanoTime(), new CompletableFuture<>());
         waiters.add(waiter);
         return waiter.done();
     }
 
+    private boolean isFollowerSilent() {
+        return isInFlight && hasElapsed(sentNanos, REPLY_TIMEOUT);
+    }
+
     private void completeWaiters() {
-        long safePosition = follower == null ? Long.MAX_VALUE : safePosition();
+        long safePosition =
+                follower == null || isFollowerSilent() ? Long.MAX_VALUE : safePosition();
         while (!waiters.isEmpty() && waiters.element().position() <= safePosition) {
             waiters.remove().done().complete(null);
         }
+        while (!waiters.isEmpty() && hasElapsed(waiters.element().sinceNanos(), WAITER_TIMEOUT)) {
+            waiters.remove()
+                    .done()
+                    .completeExceptionally(
+                            new IOException("timed out copying the event to another node"));
+        }
     }
 
-    /** Sends pending changes to the follower. */
+    /** Sends pending changes to the follower, and requests missing records. */
     void push() throws IOException {
-        sendNextBatch();
-        completeWaiters();
+        try {
+            if (!isClosed) {
+                holders.keySet().retainAll(peers.all());
+                fetchHoles();
+                checkJournalId();
+                checkFollower();
+                sendNextBatch();
+            }
+        } finally {
+            completeWaiters();
+        }
+    }
+
+    private void checkJournalId() throws IOException {
+        if (files.journal().isEndUncertain()
+                && !awaitedFollower.isEmpty()
+                && !isAwaitingFollower()) {
+            files
+                    .regenerateId(); // the absent follower may have records at positions that are
+                                     // used again
+        }
+        if (journalId != files.id()) {
+            journalId = files.id();
+            awaitedFollower = "";
+            follower = null;
+            oversizedRecordEnd = 0;
+            holders.clear();
+        }
+    }
+
+    private void fetchHoles() {
+        long holesFound = files.journal().holesFound();
+        holders.values().forEach(holder -> holder.poll(files.journal(), loop.nanoTime()));
+        if (!files.isAwaitingRepair()
+                || (!peers.canDetectFailures() && !hasElapsed(startNanos, STARTUP_TIMEOUT))) {
+            repairNanos = loop.nanoTime();
+        }
+        boolean isExhausted =
+                !holders.isEmpty()
+                        && !isAwaitingFollower()
+                        && holders.values().stream()
+                                .allMatch(holder -> holder.isExhausted(holesFound));
+        if (files.isAwaitingRepair() && (isExhausted || hasElapsed(repairNanos, PEER_TIMEOUT))) {
+            // Without a copy in reach, further holes would each wait in vain.
+            files.abandonHoles(holders.isEmpty() ? Long.MAX_VALUE : holesFound);
+        }
+    }
+
+    void onRepair(QueuePeer peer, Repair repair) throws IOException {
+        HoleFetcher holder = holders.get(peer);
+        if (holder != null && holder.onRepair(queue, repair, loop.nanoTime())) {
+            repairNanos = loop.nanoTime();
+        }
+        push();
+    }
+
+    /**
+     * Selects a follower by rendezvous hashing. It remains the follower while it is available and
+     * keeps up, even if other nodes join.
+     */
+    private void checkFollower() throws IOException {
+        QueuePeer current = follower;
+        slowNodes.values().removeIf(since -> hasElapsed(since, SLOW_NODE_PAUSE));
+        if (current == null || !current.follows(name)) {
+            follower = null;
+            if (!select(awaitedFollower::equals)
+                    && (!isAwaitingFollower() || !waiters.isEmpty())
+                    && !select(node -> !slowNodes.containsKey(node))) {
+                select(node -> true);
+            }
+        } else if (isFollowerSilent()
+                || (!waiters.isEmpty()
+                        && lateNanos + (isInFlight ? loop.nanoTime() - sentNanos : 0)
+                                >= SLOW_TIMEOUT.toNanos())) {
+            String slow = current.node().name();
+            slowNodes.put(slow, loop.nanoTime());
+            if (select(node -> !slowNodes.containsKey(node))
+                    || (isFollowerSilent() && select(node -> !node.equals(slow)))) {
+                LOG.warn("Node {} is slow to copy {}; using node {}", slow, queueId(), follower());
+            }
+        }
+    }
+
+    private boolean select(Predicate<String> isEligible) throws IOException {
+        List<Node> candidates =
+                peers.all().stream()
+                        .filter(peer -> peer.follows(name) && isEligible.test(peer.node().name()))
+                        .map(QueuePeer::node)
+                        .toList();
+        QueuePeer chosen =
+                RendezvousHash.of(candidates, queueId().mapping() + " of " + peers.localNodeName())
+                        .flatMap(node -> peers.find(node.name()))
+                        .orElse(null);
+        if (chosen == null) {
+            return false;
+        }
+        isInFlight = false;
+        lateNanos = 0;
+        sentAckPosition = -1;
+        replicatedPosition = 0;
+        followerHoleBytes = 0;
+        oversizedRecordEnd = 0;
+        catchUpPosition = files.journal().end();
+        follower = chosen;
+        files.setFollower(chosen.node().name());
+        return true;
     }
 
     private void sendNextBatch() throws IOException {
         QueuePeer current = follower;
-        if (current == null || !current.follows(mapping)) {
-            current = selectFollower();
-            follower = current;
-        }
-        if (current == null || isInFlight || !current.isWritable()) {
+        if (current == null || isInFlight) {
             return;
         }
-        long acknowledgedPosition = outbox.acknowledgedPosition();
+        long acknowledgedPosition = files.journal().start();
         long from = Math.max(replicatedPosition, acknowledgedPosition);
         // The first message only queries the follower's existing position.
-        boolean isInitialProbe = sentAckPosition < 0;
         List<JournalRecord> records =
-                isInitialProbe ? List.of() : readBatch(from, current.maxMessageBytes());
-        if (!records.isEmpty() || acknowledgedPosition != sentAckPosition) {
-            current.send(new Records(queueId(), acknowledgedPosition, from, records));
+                sentAckPosition < 0 || !current.isWritable() ? List.of() : readBatch(from, current);
+        // Records that were acknowledged during the read must not look like a hole.
+        acknowledgedPosition = files.journal().start();
+        if (sentAckPosition < 0) {
+            // Until it has reported, the follower may hold other records at the same positions.
+            acknowledgedPosition = 0;
+            from = 0;
+        }
+        if (!records.isEmpty()
+                || acknowledgedPosition != sentAckPosition
+                || hasElapsed(sentNanos, COMPARE_INTERVAL)) {
+            current.send(
+                    new Records(
+                            queueId(),
+                            acknowledgedPosition,
+                            from,
+                            records,
+                            files.missing(),
+                            ++sequence));
             isInFlight = true;
+            sentNanos = loop.nanoTime();
             sentAckPosition = acknowledgedPosition;
-            expectedPosition = records.isEmpty() ? from : records.getLast().end();
-            sentPosition = Math.max(sentPosition, expectedPosition);
+            long end =
+                    Math.max(
+                            acknowledgedPosition,
+                            records.isEmpty() ? from : records.getLast().end());
+            sentPositions.merge(current.node().name(), end, Math::max);
         }
     }
 
-    /**
-     * Selects a follower by rendezvous hashing. It remains the follower while it is available, even
-     * if other nodes join.
-     */
-    private @Nullable QueuePeer selectFollower() throws IOException {
-        List<Node> candidates =
-                peers.all().stream()
-                        .filter(peer -> peer.follows(mapping))
-                        .map(QueuePeer::node)
-                        .filter(this::isEligible)
-                        .toList();
-        QueuePeer chosen =
-                RendezvousHash.of(candidates, mapping + " of " + peers.localNodeName())
-                        .flatMap(node -> peers.find(node.name()))
-                        .orElse(null);
-        if (chosen != null) {
-            Files.writeString(followerFile, chosen.node().name());
-            isInFlight = false;
-            sentAckPosition = -1;
-            catchUpPosition = outbox.end();
-            readFrom(0);
+    private List<JournalRecord> readBatch(long from, QueuePeer peer) throws IOException {
+        if (from < oversizedRecordEnd) {
+            return List.of();
         }
-        return chosen;
-    }
-
-    private boolean isEligible(Node node) {
-        return !isAwaitingFollower() || node.name().equals(awaitedFollower);
-    }
-
-    private void readFrom(long position) throws IOException {
-        closeReader();
-        replicatedPosition = position;
-        oversizedRecordEnd = 0;
-        reader = outbox.reader(position);
-    }
-
-    private List<JournalRecord> readBatch(long from, int maxMessageBytes) throws IOException {
-        var records = new ArrayList<JournalRecord>();
-        JournalReader source = reader;
-        if (source == null || from < oversizedRecordEnd) {
-            return records;
+        List<JournalRecord> records =
+                files.read(from, files.journal().end(), peer.batchBytes()).records();
+        List<JournalRecord> sendable = records.stream().takeWhile(peer::canSend).toList();
+        if (sendable.isEmpty() && !records.isEmpty()) {
+            oversizedRecordEnd = records.getFirst().end();
         }
-        source.seek(from);
-        int targetBatchBytes = Math.min(BATCH_BYTES, maxMessageBytes / 2);
-        int maxRecordBytes =
-                maxMessageBytes - targetBatchBytes - QueueReplicationMessage.MESSAGE_OVERHEAD_BYTES;
-        int size = 0;
-        while (size < targetBatchBytes) {
-            byte[] bytes = next(source);
-            if (bytes == null) {
-                break;
-            }
-            if (bytes.length > maxRecordBytes) {
-                oversizedRecordEnd = source.position();
-                break;
-            }
-            records.add(JournalRecord.endingAt(source.position(), bytes));
-            size += bytes.length + QueueReplicationMessage.RECORD_OVERHEAD_BYTES;
-        }
-        return records;
-    }
-
-    private static byte @Nullable [] next(JournalReader source) throws IOException {
-        try {
-            return source.next();
-        } catch (NoSuchFileException e) {
-            return null; // the segment was acknowledged and deleted concurrently
-        }
+        return sendable;
     }
 
     /**
@@ -256,72 +390,64 @@ final class QueueLeader {
      * over.
      */
     void onProgress(QueuePeer peer, QueueReplicationMessage.Progress progress) throws IOException {
-        if (progress.queue().journalId() != outbox.journalId()) {
-            return;
-        }
-        if (progress.end() > sentPosition) {
+        String node = peer.node().name();
+        if (progress.queue().journalId() == files.id()
+                && progress.end() > Math.max(initialEnd, sentPositions.getOrDefault(node, 0L))) {
             LOG.warn(
-                    "Mapping {}: node {} holds replicated events that are missing from"
-                            + " the local queue and will forward them",
-                    mapping,
-                    peer.node());
-            outbox.regenerateJournalId();
-            follower = null;
+                    "Node {} holds events that are missing from {} and will forward them",
+                    node,
+                    queueId());
+            files.regenerateId();
+        }
+        if (progress.queue().journalId() != files.id()) {
+            peer.send(new QueueReplicationMessage.Release(progress.queue(), false, List.of()));
             return;
         }
-        outbox.acknowledge(progress.acknowledgedPosition());
-        if (peer != follower) {
+        if (holders.putIfAbsent(peer, new HoleFetcher(peer, queueId())) == null) {
+            files.abandonHoles(0);
+        }
+        replicas.acknowledge(queueId(), queue, progress.acknowledgedPosition(), progress.missing());
+        if (node.equals(awaitedFollower)) {
+            awaitedFollower = "";
+        }
+        if (peer != follower || progress.sequence() != sequence) {
             return;
         }
-        awaitedFollower = "";
+        if (isInFlight) {
+            lateNanos =
+                    hasElapsed(sentNanos, SLOW_REPLY) ? lateNanos + loop.nanoTime() - sentNanos : 0;
+        }
         isInFlight = false;
-        if (progress.end() == expectedPosition) {
-            replicatedPosition = expectedPosition;
-        } else {
-            readFrom(progress.end());
-        }
-        if (safePosition() >= catchUpPosition) {
-            releaseStaleReplicas(peer);
-        }
-    }
-
-    /**
-     * Releases all replicas except the current follower's. Replicas of an older journal must be
-     * taken over, because this node has lost those events.
-     */
-    private void releaseStaleReplicas(QueuePeer current) {
-        for (QueuePeer peer : peers.all()) {
-            for (QueueId replicaId : peer.replicasOf(mapping)) {
-                boolean canDiscard = replicaId.journalId() == outbox.journalId();
-                if (!canDiscard || peer != current) {
-                    peer.release(replicaId, canDiscard);
-                }
-            }
+        replicatedPosition = progress.end();
+        followerHoleBytes = progress.holeBytes();
+        if (holders.size() > 1 && backlogBytes(Set.of(node)) == 0) {
+            holders.keySet().stream()
+                    .filter(other -> other != peer)
+                    .toList()
+                    .forEach(this::release);
         }
     }
 
-    /**
-     * Sends the final state to the follower and stops replication.
-     *
-     * @param acknowledgedPosition the final acknowledged position
-     * @param isEmpty whether all events were acknowledged
-     */
-    void onQueueClosed(long acknowledgedPosition, boolean isEmpty) throws IOException {
+    private void release(QueuePeer peer) {
+        holders.remove(peer);
+        peer.send(new QueueReplicationMessage.Release(queueId(), true, files.missing()));
+    }
+
+    /** Sends the final state to the follower and stops replication. */
+    void onQueueClosed() {
+        isClosed = true;
         QueuePeer last = follower;
-        if (last != null && isEmpty) {
-            last.release(queueId(), true);
-        } else if (last != null) {
-            last.send(
-                    new Records(queueId(), acknowledgedPosition, acknowledgedPosition, List.of()));
+        long start = files.journal().start();
+        if (last != null && holders.containsKey(last)) {
+            if (queuedBytes() == 0) {
+                release(last);
+            } else {
+                last.send(
+                        new Records(
+                                queueId(), start, start, List.of(), files.missing(), ++sequence));
+            }
         }
         follower = null;
         completeWaiters();
-        closeReader();
-    }
-
-    private void closeReader() throws IOException {
-        if (reader != null) {
-            reader.close();
-        }
     }
 }

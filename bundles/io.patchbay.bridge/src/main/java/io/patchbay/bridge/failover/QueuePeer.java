@@ -4,13 +4,12 @@ import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -24,10 +23,12 @@ final class QueuePeer implements ConnectionHandler {
     /** The amount of unsent data at which replication to this peer pauses. */
     private static final long MAX_UNSENT_BYTES = 8L << 20;
 
+    private static final int BATCH_BYTES = 512 << 10;
+
     private final ClusterChannel connection;
     private final Node node;
     private final QueueReplicator replicator;
-    private final Set<QueueId> replicaIds = new HashSet<>();
+
     private Set<String> mappings = Set.of();
 
     /** Bytes scheduled on the event loop but not yet written to the channel. */
@@ -54,24 +55,17 @@ final class QueuePeer implements ConnectionHandler {
         return mappings.contains(mapping);
     }
 
-    /** Records that the peer holds a replica of a local queue. */
-    void addReplica(QueueId queue) {
-        replicaIds.add(queue);
+    /** Returns the size after which no further record is added to a message. */
+    int batchBytes() {
+        return Math.min(BATCH_BYTES, connection.maxMessageBytes() / 2);
     }
 
-    /** Returns the peer's replicas of the mapping's local queues. */
-    List<QueueId> replicasOf(String mapping) {
-        return replicaIds.stream().filter(queue -> queue.mapping().equals(mapping)).toList();
-    }
-
-    /** Instructs the peer to stop following a queue. */
-    void release(QueueId queue, boolean canDiscard) {
-        replicaIds.remove(queue);
-        send(new QueueReplicationMessage.Release(queue, canDiscard));
-    }
-
-    int maxMessageBytes() {
-        return connection.maxMessageBytes();
+    /** Returns whether a record fits into a message after a full batch. */
+    boolean canSend(JournalRecord record) {
+        return record.bytes().length
+                <= connection.maxMessageBytes()
+                        - batchBytes()
+                        - QueueReplicationMessage.MESSAGE_OVERHEAD_BYTES;
     }
 
     /** Returns whether the unsent data is below the limit. */

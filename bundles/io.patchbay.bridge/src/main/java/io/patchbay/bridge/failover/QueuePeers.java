@@ -1,7 +1,6 @@
 package io.patchbay.bridge.failover;
 
 import io.patchbay.spi.cluster.Cluster;
-import io.patchbay.spi.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +8,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The peers available for queue replication. Thread-safe. */
@@ -38,10 +38,17 @@ final class QueuePeers {
 
     /** Returns whether the node has an open channel or is a reachable cluster member. */
     boolean isReachable(String node) {
+        return reachableNames().contains(node);
+    }
+
+    /** Returns the names of the reachable nodes, including this one. */
+    Set<String> reachableNames() {
+        var names = new TreeSet<>(connected.keySet());
         Cluster current = cluster;
-        Set<Node> members = current == null ? Set.of() : current.reachableNodes();
-        return connected.containsKey(node)
-                || members.stream().map(Node::name).anyMatch(node::equals);
+        if (current != null) {
+            current.reachableNodes().forEach(node -> names.add(node.name()));
+        }
+        return names;
     }
 
     /**

@@ -2,12 +2,25 @@ package io.patchbay.bridge.failover;
 
 import io.patchbay.bridge.queue.OutboxReplica;
 
+import org.jspecify.annotations.Nullable;
+
 /** A replica of another node's queue and its failover state. */
 final class QueueReplica {
     final QueueId queue;
     volatile OutboxReplica outbox;
 
     long leaderLastSeenNanos;
+
+    /** Fetches over the channel on which the leader has last sent records, if any. */
+    @Nullable HoleFetcher fetcher;
+
+    /** The sequence number of the last records applied. */
+    long sequence;
+
+    /**
+     * Whether a new node has started while the leader was unreachable, and may have replaced it.
+     */
+    boolean isLeaderReplaced;
 
     /** Whether the leader has lost the queue or was removed, so the events must be taken over. */
     boolean isOrphan;
@@ -28,6 +41,11 @@ final class QueueReplica {
         this.queue = queue;
         this.outbox = outbox;
         this.leaderLastSeenNanos = now;
+        this.isOrphan = queue.isRescued();
+    }
+
+    long bytes() {
+        return outbox.end() - outbox.acknowledgedPosition();
     }
 
     boolean isEmpty() {
@@ -36,6 +54,11 @@ final class QueueReplica {
 
     QueueReplicationMessage.Progress progress() {
         return new QueueReplicationMessage.Progress(
-                queue, outbox.acknowledgedPosition(), outbox.end());
+                queue,
+                outbox.acknowledgedPosition(),
+                outbox.end(),
+                outbox.files().missing(),
+                outbox.files().holeBytes(),
+                sequence);
     }
 }

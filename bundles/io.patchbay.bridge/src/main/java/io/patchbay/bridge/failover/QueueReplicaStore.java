@@ -3,7 +3,11 @@ package io.patchbay.bridge.failover;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.bridge.queue.OutboxReplica;
+import io.patchbay.bridge.queue.QueueJournal;
+import io.patchbay.bridge.queue.ReplicatedQueue;
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.support.journal.Range;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +31,9 @@ import java.util.stream.Stream;
  */
 final class QueueReplicaStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueReplicaStore.class);
+    private static final String SUFFIX = ".replica";
+    private static final String DEAD_LETTERS_PREFIX = "dead-letters.";
+    private static final int RESCUE_BATCH_BYTES = 1 << 20;
 
     private final Path directory;
     private final UnaryOperator<String> realms;
@@ -39,7 +46,7 @@ final class QueueReplicaStore implements AutoCloseable {
         for (Path mapping : list(directory)) {
             for (Path replica : list(mapping)) {
                 try {
-                    open(parseQueueId(mapping, replica), now);
+                    load(mapping, replica.getFileName().toString(), now);
                 } catch (IOException | RuntimeException e) {
                     LOG.error(
                             "Failed to open queue replica {}; its events are not"
@@ -64,19 +71,79 @@ final class QueueReplicaStore implements AutoCloseable {
         }
     }
 
-    private static QueueId parseQueueId(Path mapping, Path replica) {
-        String[] name = replica.getFileName().toString().split("-", 2);
-        return new QueueId(
-                URLDecoder.decode(name[1], UTF_8),
-                mapping.getFileName().toString(),
-                Long.parseUnsignedLong(name[0], 16));
+    /** A state file is enough to open a replica, so that the loss of the directory is reported. */
+    private void load(Path mapping, String file, long now) throws IOException {
+        String base = file.substring(0, file.lastIndexOf(SUFFIX) + SUFFIX.length());
+        if (Files.exists(mapping.resolve(base + QueueJournal.DELETED_SUFFIX))) {
+            QueueJournal.delete(mapping.resolve(base));
+        } else if (Files.exists(mapping.resolve(file))) {
+            boolean isDeadLetters = base.startsWith(DEAD_LETTERS_PREFIX);
+            String[] parts =
+                    base.substring(
+                                    isDeadLetters ? DEAD_LETTERS_PREFIX.length() : 0,
+                                    base.length() - SUFFIX.length())
+                            .split("-", 2);
+            String name = mapping.getFileName() + (isDeadLetters ? QueueId.DEAD_LETTERS : "");
+            open(
+                    new QueueId(
+                            URLDecoder.decode(parts[1], UTF_8),
+                            name,
+                            Long.parseUnsignedLong(parts[0], 16)),
+                    now);
+        }
     }
 
     private Path directoryOf(QueueId queue) {
+        String prefix = queue.isDeadLetters() ? DEAD_LETTERS_PREFIX : "";
         String node = URLEncoder.encode(queue.node(), UTF_8);
         return directory
                 .resolve(queue.mapping())
-                .resolve(Long.toHexString(queue.journalId()) + "-" + node);
+                .resolve(prefix + Long.toHexString(queue.journalId()) + "-" + node + SUFFIX);
+    }
+
+    /**
+     * Applies the acknowledged position of another copy, but keeps the records that it was missing.
+     */
+    void acknowledge(QueueId id, ReplicatedQueue queue, long position, List<Range> missing)
+            throws IOException {
+        if (position > queue.files().journal().start()) {
+            rescue(id, queue.files(), position, missing);
+            queue.files().markSkipped(missing, position);
+            queue.acknowledge(position);
+        }
+    }
+
+    /** Deletes a replica in favor of another copy, but keeps the records that it is missing. */
+    void discard(QueueReplica replica, List<Range> missing) throws IOException {
+        rescue(replica.queue, replica.outbox.files(), replica.outbox.end(), missing);
+        delete(replica);
+    }
+
+    /** Copies records to replicas without a leader, which this node then takes over. */
+    private void rescue(QueueId id, QueueJournal source, long before, List<Range> ranges)
+            throws IOException {
+        for (Range range : ranges) {
+            long end = Math.min(range.end(), before);
+            QueueJournal.Batch batch =
+                    source.read(
+                            Math.max(range.start(), source.journal().start()),
+                            end,
+                            RESCUE_BATCH_BYTES);
+            if (batch.records().isEmpty()) {
+                continue;
+            }
+            long start = batch.records().getFirst().position();
+            reopen(id.rescuedAt(start)); // an earlier attempt may have failed
+            OutboxReplica target = open(id.rescuedAt(start), 0).outbox;
+            target.acknowledge(start);
+            while (!batch.records().isEmpty()) {
+                for (JournalRecord record : batch.records()) {
+                    target.add(record);
+                }
+                target.commit();
+                batch = source.read(batch.end(), end, RESCUE_BATCH_BYTES);
+            }
+        }
     }
 
     /** Returns the replica of a queue, creating it if necessary. */
@@ -118,10 +185,7 @@ final class QueueReplicaStore implements AutoCloseable {
     void delete(QueueReplica replica) throws IOException {
         replicas.remove(replica.queue, replica);
         replica.outbox.close();
-        for (Path file : list(directoryOf(replica.queue))) {
-            Files.delete(file);
-        }
-        Files.delete(directoryOf(replica.queue));
+        QueueJournal.delete(directoryOf(replica.queue));
     }
 
     @Override

@@ -7,8 +7,10 @@ import static io.patchbay.support.binary.LengthPrefixed.writeBytes;
 import static io.patchbay.support.binary.LengthPrefixed.writeList;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
+import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.spi.cluster.UnknownData;
 import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.support.journal.Range;
 import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;
@@ -24,11 +26,9 @@ import java.util.function.Consumer;
 /** A message of the queue replication protocol. */
 sealed interface QueueReplicationMessage {
     /** The space reserved for the fields of a message other than its records. */
-    int MESSAGE_OVERHEAD_BYTES = 2048;
+    int MESSAGE_OVERHEAD_BYTES = 4096;
 
-    int RECORD_OVERHEAD_BYTES = Long.BYTES + Integer.BYTES;
-
-    /** Advertises the mappings for which the sender can act as a follower. */
+    /** Advertises the names of the queues for which the sender can act as a follower. */
     record Mappings(Set<String> names) implements QueueReplicationMessage {}
 
     /**
@@ -36,12 +36,15 @@ sealed interface QueueReplicationMessage {
      *
      * @param acknowledgedPosition the position before which all events are acknowledged
      * @param startPosition the position that the replica must have reached to append these records
+     * @param missing see {@link QueueJournal#missing}
      */
     record Records(
             QueueId queue,
             long acknowledgedPosition,
             long startPosition,
-            List<JournalRecord> records)
+            List<JournalRecord> records,
+            List<Range> missing,
+            long sequence)
             implements QueueReplicationMessage {}
 
     /**
@@ -50,8 +53,16 @@ sealed interface QueueReplicationMessage {
      * @param acknowledgedPosition the position before which all events are acknowledged or taken
      *     over
      * @param end the position of the next record
+     * @param missing see {@link QueueJournal#missing}
+     * @param sequence that of the last {@link Records} applied
      */
-    record Progress(QueueId queue, long acknowledgedPosition, long end)
+    record Progress(
+            QueueId queue,
+            long acknowledgedPosition,
+            long end,
+            List<Range> missing,
+            long holeBytes,
+            long sequence)
             implements QueueReplicationMessage {}
 
     /**
@@ -59,8 +70,28 @@ sealed interface QueueReplicationMessage {
      *
      * @param canDiscard whether the replica can be deleted; otherwise its events must be taken over
      *     first
+     * @param missing the ranges that must be taken over in any case
      */
-    record Release(QueueId queue, boolean canDiscard) implements QueueReplicationMessage {}
+    record Release(QueueId queue, boolean canDiscard, List<Range> missing)
+            implements QueueReplicationMessage {}
+
+    /** Asks a leader or follower for the records of a hole. It replies with {@link Repair}. */
+    record Fetch(QueueId queue, long from, long to) implements QueueReplicationMessage {}
+
+    /** The requested records that the sender has before the position {@code end}. */
+    record Repair(QueueId queue, long end, List<JournalRecord> records)
+            implements QueueReplicationMessage {}
+
+    /**
+     * Sent by a node that is starting. The reply is a {@link Backlog}.
+     *
+     * @param isNew whether the sender has never been ready, and may thus replace another node
+     * @param nodes the nodes that the sender reaches; copies on others do not count
+     */
+    record BacklogQuery(boolean isNew, Set<String> nodes) implements QueueReplicationMessage {}
+
+    /** The bytes on the sender that still need a second copy, and the nodes that it reaches. */
+    record Backlog(long bytes, Set<String> nodes) implements QueueReplicationMessage {}
 
     default byte[] encode() {
         var sink = new ByteSink();
@@ -74,15 +105,41 @@ sealed interface QueueReplicationMessage {
                 sink.putLong(records.acknowledgedPosition);
                 sink.putLong(records.startPosition);
                 writeList(sink, records.records, record -> writeRecord(sink, record));
+                QueueJournal.writeRanges(sink, records.missing);
+                sink.putLong(records.sequence);
             }
             case Progress progress -> {
                 writeHeader(sink, 3, progress.queue);
                 sink.putLong(progress.acknowledgedPosition);
                 sink.putLong(progress.end);
+                QueueJournal.writeRanges(sink, progress.missing);
+                sink.putLong(progress.holeBytes);
+                sink.putLong(progress.sequence);
             }
             case Release release -> {
                 writeHeader(sink, 4, release.queue);
                 sink.put(release.canDiscard ? 1 : 0);
+                QueueJournal.writeRanges(sink, release.missing);
+            }
+            case Fetch fetch -> {
+                writeHeader(sink, 5, fetch.queue);
+                sink.putLong(fetch.from);
+                sink.putLong(fetch.to);
+            }
+            case Repair repair -> {
+                writeHeader(sink, 6, repair.queue);
+                sink.putLong(repair.end);
+                writeList(sink, repair.records, record -> writeRecord(sink, record));
+            }
+            case BacklogQuery query -> {
+                sink.put(7);
+                sink.put(query.isNew ? 1 : 0);
+                writeList(sink, query.nodes, name -> writeString(sink, name));
+            }
+            case Backlog backlog -> {
+                sink.put(8);
+                sink.putLong(backlog.bytes);
+                writeList(sink, backlog.nodes, name -> writeString(sink, name));
             }
         }
         return Arrays.copyOf(sink.array(), sink.length());
@@ -101,15 +158,36 @@ sealed interface QueueReplicationMessage {
 
     private static @Nullable QueueReplicationMessage read(ByteBuffer buffer) {
         return switch (buffer.get()) {
-            case 1 -> new Mappings(new TreeSet<>(readList(buffer, () -> readString(buffer))));
+            case 1 -> new Mappings(readNames(buffer));
             case 2 ->
                     new Records(
                             readQueueId(buffer),
                             buffer.getLong(),
                             buffer.getLong(),
+                            readList(buffer, () -> readRecord(buffer)),
+                            QueueJournal.readRanges(buffer),
+                            buffer.getLong());
+            case 3 ->
+                    new Progress(
+                            readQueueId(buffer),
+                            buffer.getLong(),
+                            buffer.getLong(),
+                            QueueJournal.readRanges(buffer),
+                            buffer.getLong(),
+                            buffer.getLong());
+            case 4 ->
+                    new Release(
+                            readQueueId(buffer),
+                            buffer.get() != 0,
+                            QueueJournal.readRanges(buffer));
+            case 5 -> new Fetch(readQueueId(buffer), buffer.getLong(), buffer.getLong());
+            case 6 ->
+                    new Repair(
+                            readQueueId(buffer),
+                            buffer.getLong(),
                             readList(buffer, () -> readRecord(buffer)));
-            case 3 -> new Progress(readQueueId(buffer), buffer.getLong(), buffer.getLong());
-            case 4 -> new Release(readQueueId(buffer), buffer.get() != 0);
+            case 7 -> new BacklogQuery(buffer.get() != 0, readNames(buffer));
+            case 8 -> new Backlog(buffer.getLong(), readNames(buffer));
             default -> null;
         };
     }
@@ -126,11 +204,15 @@ sealed interface QueueReplicationMessage {
     private static void writeHeader(ByteSink sink, int type, QueueId queue) {
         sink.put(type);
         writeString(sink, queue.node());
-        writeString(sink, queue.mapping());
+        writeString(sink, queue.name());
         sink.putLong(queue.journalId());
     }
 
     private static QueueId readQueueId(ByteBuffer buffer) {
         return new QueueId(readString(buffer), readString(buffer), buffer.getLong());
+    }
+
+    private static Set<String> readNames(ByteBuffer buffer) {
+        return new TreeSet<>(readList(buffer, () -> readString(buffer)));
     }
 }

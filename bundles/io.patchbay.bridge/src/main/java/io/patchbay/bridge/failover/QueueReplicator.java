@@ -2,22 +2,34 @@ package io.patchbay.bridge.failover;
 
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Backlog;
+import io.patchbay.bridge.failover.QueueReplicationMessage.BacklogQuery;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Fetch;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Repair;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
+import io.patchbay.bridge.queue.ReplicatedQueue;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.NodeRemovalListener;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
@@ -44,6 +57,21 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     /** How long this node does not follow a mapping after failing to write its replica. */
     private static final Duration WRITE_ERROR_PAUSE = Duration.ofSeconds(30);
 
+    /** The bytes that are verified per second, shared among all queues and replicas. */
+    private static final long VERIFY_BYTES = 4 << 20;
+
+    /** The file that exists once this node has been ready. */
+    private static final String READY_MARKER = "_ready";
+
+    private static final int REPORT_INTERVAL_TICKS = 5;
+    private static final long FLUSH_TIMEOUT_MILLIS = 1000;
+
+    private final Path directory;
+    private final QueuedEventCodec codec;
+    private final ReplicationGate gate;
+    private final AtomicBoolean isTickScheduled = new AtomicBoolean();
+    private long ticks;
+    private boolean isClosed;
     private final EventLoopExecutor loop;
     private final QueuePeers peers = new QueuePeers();
     private final Map<String, ReplicationHandle> localQueues = new ConcurrentHashMap<>();
@@ -58,9 +86,9 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     /** The replication of an open local queue. Thread-safe. */
     public final class ReplicationHandle implements AutoCloseable {
         private final QueueLeader leader;
-        private final FailoverTarget failoverTarget;
+        private final QueueFollower.Importer failoverTarget;
 
-        private ReplicationHandle(QueueLeader leader, FailoverTarget failoverTarget) {
+        private ReplicationHandle(QueueLeader leader, QueueFollower.Importer failoverTarget) {
             this.leader = leader;
             this.failoverTarget = failoverTarget;
         }
@@ -86,10 +114,8 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         /** Stops replication. Must be called before the queue is closed. */
         @Override
         public void close() {
-            if (localQueues.remove(leader.mapping, this)) {
-                long acknowledgedPosition = leader.outbox.acknowledgedPosition();
-                boolean isEmpty = leader.outbox.size() == 0;
-                execute(() -> leader.onQueueClosed(acknowledgedPosition, isEmpty));
+            if (localQueues.remove(leader.name, this)) {
+                execute(leader::onQueueClosed);
                 advertiseMappings();
             }
         }
@@ -123,14 +149,17 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         this.loop = loop;
         this.isEnabled = !failoverTimeout.isZero();
         this.replicas = new QueueReplicaStore(directory, realms, loop.nanoTime());
-        var codec = new QueuedEventCodec(formats);
+        this.directory = directory;
+        this.gate = new ReplicationGate(peers, !Files.exists(directory.resolve(READY_MARKER)));
+        this.codec = new QueuedEventCodec(formats);
         this.follower =
-                new QueueFollower(
-                        replicas, peers, this::findFailoverTarget, codec, failoverTimeout, loop);
+                new QueueFollower(replicas, peers, this::findFailoverTarget, failoverTimeout, loop);
     }
 
-    private Optional<FailoverTarget> findFailoverTarget(String mapping) {
-        return Optional.ofNullable(localQueues.get(mapping)).map(queue -> queue.failoverTarget);
+    private Optional<QueueFollower.Importer> findFailoverTarget(String mapping) {
+        return Optional.ofNullable(localQueues.get(mapping))
+                .filter(queue -> isEnabled)
+                .map(queue -> queue.failoverTarget);
     }
 
     /** Sets the cluster that this router has joined. */
@@ -142,19 +171,46 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         peers.disconnect(cluster);
     }
 
-    /**
-     * Starts replicating a mapping's queue.
-     *
-     * @param directory the queue directory
-     */
+    /** Starts replicating and verifying a mapping's queue. */
     public ReplicationHandle replicate(
-            String mapping, DurableOutbox outbox, Path directory, FailoverTarget failoverTarget)
-            throws IOException {
-        var leader = new QueueLeader(mapping, outbox, directory.resolve("follower"), peers, loop);
-        var localQueue = new ReplicationHandle(leader, failoverTarget);
+            String mapping, DurableOutbox outbox, FailoverTarget target) {
+        return register(
+                mapping,
+                outbox,
+                (source, records) -> {
+                    List<QueuedEvent> events = source.toEvents(records, codec);
+                    return target.takeOver(events).thenApply(done -> events.size());
+                });
+    }
+
+    /** Starts replicating and verifying a mapping's dead letters. */
+    public ReplicationHandle replicate(String mapping, DeadLetterQueue deadLetters) {
+        return register(
+                mapping + QueueId.DEAD_LETTERS,
+                deadLetters,
+                (source, records) -> {
+                    List<DeadLetter> batch = source.toDeadLetters(records);
+                    deadLetters.addFromQueue(batch);
+                    return CompletableFuture.completedStage(batch.size());
+                });
+    }
+
+    private ReplicationHandle register(
+            String name, ReplicatedQueue queue, QueueFollower.Importer importer) {
+        var leader = new QueueLeader(name, queue, peers, replicas, loop);
+        var localQueue =
+                new ReplicationHandle(
+                        leader,
+                        (source, records) ->
+                                importer.takeOver(source, records)
+                                        .whenCompleteAsync(
+                                                (count, e) -> leader.onTakeover(), loop));
+        if (isEnabled && !queue.files().follower().isEmpty()) {
+            queue.files().abandonHoles(0);
+        }
+        localQueues.put(name, localQueue);
         if (isEnabled) {
-            localQueues.put(mapping, localQueue);
-            outbox.setListener(this::schedulePush);
+            queue.files().setListener(this::schedulePush);
             advertiseMappings();
             schedulePush();
         }
@@ -167,7 +223,12 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     }
 
     private void execute(IoTask task) {
-        loop.execute(() -> runLoggingErrors(task));
+        loop.execute(
+                () -> {
+                    if (!isClosed) {
+                        runLoggingErrors(task);
+                    }
+                });
     }
 
     private static void runLoggingErrors(IoTask task) {
@@ -188,7 +249,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     private QueueReplicationMessage.Mappings mappings() {
         var names = new HashSet<>(localQueues.keySet());
         names.removeAll(failedMappings);
-        return new QueueReplicationMessage.Mappings(names);
+        return new QueueReplicationMessage.Mappings(isEnabled ? names : Set.of());
     }
 
     void schedulePush() {
@@ -199,19 +260,98 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
 
     private void push() {
         isPushScheduled.set(false);
-        localQueues.values().forEach(QueueReplicator::push);
+        if (isEnabled && !isClosed) {
+            localQueues.values().forEach(QueueReplicator::push);
+        }
     }
 
     private static void push(ReplicationHandle queue) {
         runLoggingErrors(queue.leader::push);
     }
 
-    /** Checks for failed nodes and pushes pending changes. Must be called every second. */
+    /** Verifies files, checks for failed nodes and pushes changes. Must be called every second. */
     public void tick() {
-        if (!peers.isEmpty() || !replicas.all().isEmpty()) {
-            loop.execute(follower::checkFailover);
-            loop.execute(this::push);
+        if (isTickScheduled.compareAndSet(false, true)) {
+            execute(this::runPeriodicTasks);
         }
+    }
+
+    private void runPeriodicTasks() {
+        isTickScheduled.set(false);
+        verify();
+        follower.checkFailover();
+        push();
+        if (++ticks % REPORT_INTERVAL_TICKS == 0) {
+            peers.all().stream().filter(QueuePeer::isWritable).forEach(follower::reportReplicas);
+        }
+        queryBacklogs();
+    }
+
+    private void verify() {
+        var queues = new ArrayList<ReplicatedQueue>();
+        localQueues.values().forEach(handle -> queues.add(handle.leader.queue));
+        replicas.all().forEach(replica -> queues.add(replica.outbox));
+        long waiting =
+                queues.stream()
+                        .map(queue -> queue.files().journal())
+                        .filter(journal -> journal.start() < journal.end())
+                        .count();
+        for (ReplicatedQueue queue : queues) {
+            runLoggingErrors(
+                    () ->
+                            queue.files()
+                                    .verify(VERIFY_BYTES / Math.max(1, waiting), loop.nanoTime()));
+            if (queue instanceof DeadLetterQueue deadLetters) {
+                runLoggingErrors(deadLetters::refreshIndex);
+            }
+        }
+    }
+
+    private void queryBacklogs() {
+        if (!gate.isOpen()) {
+            BacklogQuery query = gate.query();
+            gate.onBacklog(peers.localNodeName(), backlog(query));
+            peers.broadcast(query);
+        }
+    }
+
+    private Backlog backlog(BacklogQuery query) {
+        long bytes = follower.onBacklogQuery(query);
+        for (ReplicationHandle queue : localQueues.values()) {
+            bytes += queue.leader.backlogBytes(query.nodes());
+        }
+        return new Backlog(isEnabled ? bytes : 0, peers.reachableNames());
+    }
+
+    /**
+     * Returns what must still be copied before the next node may be replaced. Once empty, it stays
+     * empty, so call it only when the mappings and the other nodes are known. Does not block.
+     */
+    public Optional<String> unmetCondition() {
+        if (gate.isOpen()) {
+            return Optional.empty();
+        }
+        Optional<String> condition =
+                gate.update(isEnabled && !localQueues.isEmpty(), loop.nanoTime());
+        if (condition.isEmpty()) {
+            execute(
+                    () ->
+                            Files.write(
+                                    Files.createDirectories(directory).resolve(READY_MARKER),
+                                    new byte[0]));
+        }
+        return condition;
+    }
+
+    /** Waits briefly until the followers have the latest events, before this node stops. */
+    public void flush() {
+        CompletableFuture.allOf(
+                        localQueues.values().stream()
+                                .map(queue -> queue.whenReplicated().toCompletableFuture())
+                                .toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, FLUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     @Override
@@ -226,7 +366,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
                 () -> {
                     peers.add(peer);
                     peer.send(mappings());
-                    follower.onPeerConnected(peer);
+                    queryBacklogs();
                 });
         return peer;
     }
@@ -250,25 +390,53 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         switch (message) {
             case QueueReplicationMessage.Mappings mappings -> {
                 peer.follows(mappings.names());
+                follower.reportReplicas(peer);
                 push();
             }
             case QueueReplicationMessage.Records records -> applyRecords(peer, records);
             case QueueReplicationMessage.Progress progress -> {
                 if (progress.queue().node().equals(peers.localNodeName())) {
-                    peer.addReplica(progress.queue());
+
                     handle(peer, progress);
                 } else {
                     follower.onPeerProgress(peer, progress);
                 }
             }
             case QueueReplicationMessage.Release release -> follower.release(release);
+            case Fetch fetch -> answer(peer, fetch);
+            case Repair repair -> {
+                QueueLeader leader = leaderOf(repair.queue());
+                if (leader != null) {
+                    leader.onRepair(peer, repair);
+                } else {
+                    follower.onRepair(peer, repair);
+                }
+            }
+            case BacklogQuery query -> peer.send(backlog(query));
+            case Backlog backlog -> gate.onBacklog(peer.node().name(), backlog);
+        }
+    }
+
+    private @Nullable QueueLeader leaderOf(QueueId id) {
+        ReplicationHandle queue = localQueues.get(id.name());
+        return queue != null && queue.leader.queueId().equals(id) ? queue.leader : null;
+    }
+
+    private void answer(QueuePeer peer, Fetch fetch) throws IOException {
+        QueueLeader leader = leaderOf(fetch.queue());
+        ReplicatedQueue source =
+                leader != null
+                        ? leader.queue
+                        : replicas.find(fetch.queue()).map(replica -> replica.outbox).orElse(null);
+        if (source != null) {
+            HoleFetcher.answer(peer, fetch, source.files());
         }
     }
 
     private void handle(QueuePeer peer, QueueReplicationMessage.Progress progress)
             throws IOException {
-        ReplicationHandle queue = localQueues.get(progress.queue().mapping());
-        if (queue != null) {
+        ReplicationHandle queue = localQueues.get(progress.queue().name());
+        if (isEnabled && queue != null) {
             queue.leader.onProgress(peer, progress);
             push(queue);
         }
@@ -287,7 +455,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
                     records.queue(),
                     WRITE_ERROR_PAUSE.toSeconds(),
                     e);
-            failedMappings.add(records.queue().mapping());
+            failedMappings.add(records.queue().name());
             peers.broadcast(mappings());
             loop.schedule(() -> resumeFollowing(records.queue()), WRITE_ERROR_PAUSE);
         }
@@ -296,25 +464,25 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     /** Offers the mapping again. If the error persists, the next write withdraws it again. */
     private void resumeFollowing(QueueId queue) {
         runLoggingErrors(() -> replicas.reopen(queue));
-        failedMappings.remove(queue.mapping());
+        failedMappings.remove(queue.name());
         peers.broadcast(mappings());
     }
 
     @Override
     public void onNodeRemoved(String node) {
-        loop.execute(() -> follower.onNodeRemoved(node));
+        execute(() -> follower.onNodeRemoved(node));
     }
 
     public ReplicationStatus status(String mapping) {
         ReplicationHandle queue = localQueues.get(mapping);
         var replicaBytes = new TreeMap<String, Long>();
         for (QueueReplica replica : replicas.all()) {
-            if (replica.queue.mapping().equals(mapping)) {
-                long bytes = replica.outbox.end() - replica.outbox.acknowledgedPosition();
+            if (replica.queue.name().equals(mapping)) {
+                long bytes = replica.bytes();
                 replicaBytes.merge(replica.queue.node(), bytes, Long::sum);
             }
         }
-        return queue == null
+        return queue == null || !isEnabled
                 ? new ReplicationStatus("", 0, replicaBytes)
                 : new ReplicationStatus(
                         queue.leader.follower(), queue.leader.unreplicatedBytes(), replicaBytes);
@@ -323,6 +491,10 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     /** Closes the replicas. Must be called after all queues are closed. */
     @Override
     public void close() {
-        loop.execute(replicas::close);
+        execute(
+                () -> {
+                    isClosed = true;
+                    replicas.close();
+                });
     }
 }

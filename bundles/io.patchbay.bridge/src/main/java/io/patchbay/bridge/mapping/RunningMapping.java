@@ -60,6 +60,7 @@ public abstract class RunningMapping implements AutoCloseable {
 
     private volatile @Nullable DeadLetterForwarder activeForwarder;
     private volatile String currentError = "";
+    private volatile QueueReplicator.@Nullable ReplicationHandle deadLetterReplication;
 
     /**
      * Creates a mapping without starting it.
@@ -93,6 +94,9 @@ public abstract class RunningMapping implements AutoCloseable {
     }
 
     public final void start() {
+        if (ownsDeadLetters) {
+            deadLetterReplication = context.replicator().replicate(spec.name(), deadLetters);
+        }
         thread.start();
     }
 
@@ -348,7 +352,7 @@ public abstract class RunningMapping implements AutoCloseable {
         status.put("filtered", stats.filtered.sum());
         status.put("looped", stats.looped.sum());
         status.put("dropped", dropCounts());
-        status.put("corrupt_bytes", corruptBytes());
+
         DeadLetterForwarder forwarder = activeForwarder;
         status.put("dead_letter_error", forwarder == null ? "" : forwarder.currentError());
         status.put("dead_letters", (long) deadLetters.size());
@@ -384,11 +388,6 @@ public abstract class RunningMapping implements AutoCloseable {
                 deadLetters.dropped());
     }
 
-    /** Returns the number of damaged bytes skipped in the queue and the dead-letter queue. */
-    public final long corruptBytes() {
-        return stats.corruptBytes.sum() + deadLetters.corruptBytes();
-    }
-
     protected final String sinkName() {
         return context.sinkName(spec.name());
     }
@@ -422,6 +421,8 @@ public abstract class RunningMapping implements AutoCloseable {
                 thread.join(timeoutMillis);
             }
             afterStop();
+            Optional.ofNullable(deadLetterReplication)
+                    .ifPresent(QueueReplicator.ReplicationHandle::close);
             if (ownsDeadLetters) {
                 deadLetters.close();
             }

@@ -4,7 +4,6 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.OutboundConverter;
-import io.patchbay.bridge.failover.FailoverTarget;
 import io.patchbay.bridge.failover.QueueReplicator.ReplicationHandle;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
@@ -131,10 +130,9 @@ public final class OutboundMapping extends RunningMapping {
      * Starts replicating a durable outbox. Returns {@code null} for an at-most-once outbox, which
      * is not replicated.
      */
-    private @Nullable ReplicationHandle startReplication(Outbox currentOutbox) throws IOException {
+    private @Nullable ReplicationHandle startReplication(Outbox currentOutbox) {
         return currentOutbox instanceof DurableOutbox durable
-                ? context.replicator()
-                        .replicate(spec().name(), durable, queueDirectory(), new Takeover())
+                ? context.replicator().replicate(spec().name(), durable, this::takeOver)
                 : null;
     }
 
@@ -149,18 +147,6 @@ public final class OutboundMapping extends RunningMapping {
                     new IOException("the queue is not open or is more than half full"));
         }
         return enqueue(events).thenRun(() -> stats.takenOver.add(events.size()));
-    }
-
-    private final class Takeover implements FailoverTarget {
-        @Override
-        public CompletionStage<Void> takeOver(List<QueuedEvent> events) {
-            return OutboundMapping.this.takeOver(events);
-        }
-
-        @Override
-        public void onCorruption(long bytes) {
-            stats.corruptBytes.add(bytes);
-        }
     }
 
     private CompletableFuture<Void> enqueue(List<QueuedEvent> events) {

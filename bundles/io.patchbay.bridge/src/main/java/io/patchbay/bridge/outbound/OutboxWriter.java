@@ -88,6 +88,14 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         List<QueuedEvent> events = new ArrayList<>();
         final CompletableFuture<Void> stored = new CompletableFuture<>();
         long bytes;
+
+        void complete(@Nullable Throwable failure) {
+            if (failure == null) {
+                stored.complete(null);
+            } else {
+                stored.completeExceptionally(failure);
+            }
+        }
     }
 
     /**
@@ -338,7 +346,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                     }
                     release(batch);
                     writeError = "";
-                    whenReplicated.get().thenRun(() -> batch.stored.complete(null));
+                    whenReplicated.get().whenComplete((done, failure) -> batch.complete(failure));
                 } else if (!isInbound) {
                     String reason =
                             hasCapacity && outbox instanceof DurableOutbox durable

@@ -7,6 +7,7 @@ import io.patchbay.support.journal.Disk;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.support.journal.Range;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;
 
@@ -18,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * The persistent dead-letter queue of a mapping. The oldest entries are evicted when the size limit
  * is exceeded. Thread-safe.
  */
-public final class DeadLetterQueue implements AutoCloseable {
+public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     private static final byte TYPE_DEAD_LETTER = 1;
     private static final byte TYPE_REMOVAL = 2;
     private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
@@ -44,7 +44,7 @@ public final class DeadLetterQueue implements AutoCloseable {
     private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
 
     private final Path directory;
-    private final DataOwner owner;
+    private final QueueJournal files;
     private final long limitBytes;
     private Journal journal;
     private boolean hasFailed;
@@ -58,7 +58,9 @@ public final class DeadLetterQueue implements AutoCloseable {
     // The statistics are read without the lock, which is held during I/O.
     private volatile int entryCount;
     private volatile long dropped;
-    private volatile long corruptBytes;
+
+    /** The value of {@link Journal#holesFound} that the index reflects, or -1 after a repair. */
+    private long indexedHoles = -1;
 
     /**
      * Opens the queue and rebuilds its index from the journal.
@@ -67,41 +69,70 @@ public final class DeadLetterQueue implements AutoCloseable {
      */
     public DeadLetterQueue(Path directory, DataOwner owner, long limitBytes) throws IOException {
         this.directory = directory;
-        this.owner = owner;
+
         this.limitBytes = limitBytes;
-        this.journal = open();
+        this.files = new QueueJournal(directory, owner, Math.max(1, limitBytes / 8));
+        this.journal = files.journal();
         journal.setLimit(limitBytes);
+        refreshIndex();
+    }
+
+    /** Rebuilds the index if records were damaged or repaired. */
+    public synchronized void refreshIndex() throws IOException {
+        if (isClosed || indexedHoles == journal.holesFound()) {
+            return;
+        }
+        index.clear();
+        bytes = 0;
+        entryCount = 0;
         try (var reader = new JournalReader(journal, journal.start())) {
             for (byte[] record = reader.next(); record != null; record = reader.next()) {
-                apply(JournalRecord.endingAt(reader.position(), record));
-            }
-            countCorruption(reader.corruptBytes());
-        }
-    }
-
-    private synchronized void countCorruption(long skippedBytes) {
-        if (skippedBytes > 0) {
-            corruptBytes += skippedBytes;
-            LOG.error(
-                    "Skipped {} corrupt bytes of dead-letter queue {}; their entries are lost",
-                    skippedBytes,
-                    directory);
-        }
-    }
-
-    private Journal open() throws IOException {
-        return Journal.open(directory, Math.max(1, limitBytes / 8), owner);
-    }
-
-    private void apply(JournalRecord entry) {
-        var record = ByteBuffer.wrap(entry.bytes());
-        if (record.get() == TYPE_DEAD_LETTER) {
-            addToIndex(entry.position(), entry.end());
-        } else {
-            while (record.hasRemaining()) {
-                removeFromIndex(record.getLong());
+                if (isDeadLetter(record)) {
+                    addToIndex(
+                            JournalRecord.endingAt(reader.position(), record).position(),
+                            reader.position());
+                }
+                removedIds(record).forEach(this::removeFromIndex);
             }
         }
+        indexedHoles = journal.holesFound();
+    }
+
+    static boolean isDeadLetter(byte[] record) {
+        return record[0] == TYPE_DEAD_LETTER;
+    }
+
+    static List<Long> removedIds(byte[] record) {
+        var ids = new ArrayList<Long>();
+        var buffer = ByteBuffer.wrap(record);
+        if (buffer.get() == TYPE_REMOVAL) {
+            while (buffer.hasRemaining()) {
+                ids.add(buffer.getLong());
+            }
+        }
+        return ids;
+    }
+
+    @Override
+    public QueueJournal files() {
+        return files;
+    }
+
+    @Override
+    public synchronized void acknowledge(long position) throws IOException {
+        if (!isClosed && position > journal.start()) {
+            List.copyOf(index.headMap(position).keySet()).forEach(this::removeFromIndex);
+            journal.deleteBefore(Math.min(position, journal.end()));
+        }
+    }
+
+    @Override
+    public synchronized boolean repair(List<JournalRecord> records) throws IOException {
+        if (isClosed || journal.repair(records).isEmpty()) {
+            return false;
+        }
+        indexedHoles = -1;
+        return true;
     }
 
     private void addToIndex(long start, long end) {
@@ -188,11 +219,13 @@ public final class DeadLetterQueue implements AutoCloseable {
     /** Reopens the journal after a failed write, because disk errors may be transient. */
     private void reopenIfFailed() throws IOException {
         if (hasFailed && !isClosed) {
-            journal.close();
-            journal = open();
+            files.reopen();
+            journal = files.journal();
+            indexedHoles = -1;
             journal.setLimit(limitBytes);
             hasFailed = false;
         }
+        refreshIndex();
     }
 
     private void commit() throws IOException {
@@ -206,6 +239,7 @@ public final class DeadLetterQueue implements AutoCloseable {
      * fewer than the limit; only an empty page marks the end.
      */
     public synchronized List<DeadLetter> list(long after, int limit) throws IOException {
+        refreshIndex();
         var list = new ArrayList<DeadLetter>();
         Long first = index.higherKey(after);
         if (first == null) {
@@ -222,30 +256,12 @@ public final class DeadLetterQueue implements AutoCloseable {
                 }
                 record = reader.next();
             }
-            if (reader.corruptBytes() > 0) {
-                forgetUnreadable(
-                        first,
-                        record == null
-                                ? reader.position()
-                                : list.isEmpty() ? first : list.getLast().id(),
-                        list);
-            }
         }
+        refreshIndex();
         return list;
     }
 
-    /**
-     * Removes the entries of a range that were not found, because they were damaged after opening.
-     */
-    private void forgetUnreadable(long from, long to, List<DeadLetter> found) {
-        var lost = new HashSet<>(index.subMap(from, to).keySet());
-        found.forEach(deadLetter -> lost.remove(deadLetter.id()));
-        long bytesBefore = bytes;
-        lost.forEach(this::removeFromIndex);
-        countCorruption(bytesBefore - bytes);
-    }
-
-    private static DeadLetter decode(long id, ByteBuffer record) {
+    static DeadLetter decode(long id, ByteBuffer record) {
         long time = record.position(1).getLong();
         byte[] cause = new byte[record.getInt()];
         record.get(cause);
@@ -270,7 +286,9 @@ public final class DeadLetterQueue implements AutoCloseable {
             return 0;
         }
         reopenIfFailed();
-        if (existing.size() == index.size()) {
+        if (index.size() == existing.size()
+                && existing.stream().allMatch(index::containsKey)
+                && journal.holes().isEmpty()) {
             journal.clear(); // frees the space without needing any for a removal record
         } else {
             var record = ByteBuffer.allocate(1 + existing.size() * Long.BYTES).put(TYPE_REMOVAL);
@@ -284,16 +302,18 @@ public final class DeadLetterQueue implements AutoCloseable {
     }
 
     private void deleteUnusedSegments() throws IOException {
-        journal.deleteBefore(index.isEmpty() ? journal.end() : index.firstKey());
+        long position = index.isEmpty() ? journal.end() : index.firstKey();
+        Range hole = journal.holeAfter(0);
+        if (hole != null && files.isAwaitingRepair()) {
+            position = Math.min(position, hole.start());
+        }
+        files.markSkipped(journal.holes(), position);
+        journal.deleteBefore(position);
+        files.onChange();
     }
 
     public int size() {
         return entryCount;
-    }
-
-    /** Returns the number of damaged bytes that were skipped. */
-    public long corruptBytes() {
-        return corruptBytes;
     }
 
     /** Returns the number of entries evicted because of the size limit. */
@@ -304,6 +324,6 @@ public final class DeadLetterQueue implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         isClosed = true;
-        journal.close();
+        files.close();
     }
 }

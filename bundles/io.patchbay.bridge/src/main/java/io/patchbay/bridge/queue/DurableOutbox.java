@@ -1,10 +1,14 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.journal.DamageReports;
 import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Disk;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalReader;
+import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.support.journal.Range;
+import io.patchbay.support.journal.RangeSet;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.EncodeLimitException;
@@ -22,9 +26,9 @@ import java.util.Optional;
 
 /**
  * A journal-backed outbox that survives crashes. Events after the last checkpoint are sent again
- * after a restart. Damaged parts of the journal are skipped, logged and counted.
+ * after a restart. Reading stops at a hole while another node may fill it.
  */
-public final class DurableOutbox implements Outbox {
+public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(DurableOutbox.class);
     private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final long SEGMENT_BYTES = 32L << 20;
@@ -42,7 +46,10 @@ public final class DurableOutbox implements Outbox {
     /** Entries that were already read and will be returned again. */
     private final Deque<Entry> redeliveries = new ArrayDeque<>();
 
-    private final JournalCheckpoint checkpoint;
+    /** The holes found on open, whose events are not part of the size. */
+    private final RangeSet uncounted = new RangeSet();
+
+    private final QueueJournal files;
     private final QueuedEventCodec encoder;
     private final QueuedEventCodec decoder;
     private final InFlightEntries inFlight;
@@ -56,7 +63,6 @@ public final class DurableOutbox implements Outbox {
 
     private long countedEnd;
     private boolean isClosed;
-    private volatile Runnable onChange = () -> {};
 
     public DurableOutbox(Path directory, DataOwner owner, FormatLookup formats) throws IOException {
         this(directory, owner, formats, new MappingStats());
@@ -81,36 +87,24 @@ public final class DurableOutbox implements Outbox {
             throws IOException {
         this.directory = directory;
         this.stats = stats;
-        this.journal = Journal.open(directory, segmentBytes, owner);
-        this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal);
-        this.inFlight = new InFlightEntries(checkpoint.position());
+        this.files = new QueueJournal(directory, owner, segmentBytes);
+        this.journal = files.journal();
+        this.inFlight = new InFlightEntries(journal.start());
         this.encoder = new QueuedEventCodec(formats);
         this.decoder = new QueuedEventCodec(formats);
         this.size = countRecords();
         this.unread = size;
         this.countedEnd = journal.end();
-        this.reader = new JournalReader(journal, checkpoint.position());
+        this.reader = new JournalReader(journal, journal.start());
         stats.recovered.add(size);
-        long missingBytes = checkpoint.missingBytes();
-        if (missingBytes > 0) {
-            stats.corruptBytes.add(missingBytes);
-            LOG.warn(
-                    "Queue {} has {} corrupt or missing bytes at its start or end, which are skipped."
-                            + " This is harmless after a crash or a failed write; otherwise events were lost",
-                    directory,
-                    missingBytes);
-        }
+        journal.holes().forEach(hole -> uncounted.add(hole.start(), hole.end()));
     }
 
-    /** Counts the stored events. Each damaged region counts as one, as in {@link #readRecord}. */
     private long countRecords() throws IOException {
         long count = 0;
-        try (var scanner = new JournalReader(journal, checkpoint.position())) {
-            boolean hasRecord = true;
-            while (hasRecord) {
-                long corruptBefore = scanner.corruptBytes();
-                hasRecord = scanner.next() != null;
-                count += (hasRecord ? 1 : 0) + (scanner.corruptBytes() > corruptBefore ? 1 : 0);
+        try (var scanner = new JournalReader(journal, journal.start())) {
+            while (scanner.next() != null) {
+                count++;
             }
         }
         return count;
@@ -131,7 +125,7 @@ public final class DurableOutbox implements Outbox {
             unread += appended;
             countedEnd = journal.end();
         }
-        onChange.run();
+        files.onChange();
     }
 
     private boolean append(QueuedEvent event) throws IOException {
@@ -192,35 +186,70 @@ public final class DurableOutbox implements Outbox {
         }
     }
 
-    /** Reads the next record, and accounts for the events that damage has destroyed before it. */
-    private byte @Nullable [] readRecord() throws IOException {
-        long corruptBefore = reader.corruptBytes();
-        byte[] record = reader.next();
-        long skippedBytes = reader.corruptBytes() - corruptBefore;
-        unread -= record == null ? 0 : 1;
-        long lost =
-                Math.max(skippedBytes > 0 ? 1 : 0, reader.position() >= countedEnd ? unread : 0);
-        if (lost > 0) {
-            unread -= lost;
-            countLoss(lost, skippedBytes);
+    /**
+     * Reads the next record if it starts before a position, and counts the events lost before it.
+     *
+     * @param awaitsRepair whether to return {@code null} at a hole that may still be filled
+     */
+    private byte @Nullable [] readRecord(long before, boolean awaitsRepair) throws IOException {
+        byte[] record = null;
+        while (record == null && reader.position() < Math.min(before, journal.end())) {
+            record = reader.nextIfValid();
+            if (record == null && !skipHole(awaitsRepair)) {
+                return null;
+            }
         }
-        if (record == null) {
-            inFlight.skipTo(reader.position());
+        unread -= record == null ? 0 : 1;
+        if (reader.position() >= countedEnd && unread > 0) {
+            countLoss(unread);
+            unread = 0;
         }
         return record;
     }
 
-    private synchronized void countLoss(long events, long bytes) {
+    /** Returns whether reading can continue. */
+    private boolean skipHole(boolean awaitsRepair) throws IOException {
+        long position = reader.position();
+        journal.verify(position, position + 1);
+        Range hole = journal.holeAfter(position);
+        if (hole == null || hole.start() > position) {
+            return true; // the read error was transient
+        }
+        if (awaitsRepair && files.isAwaitingRepair()) {
+            files.onChange();
+            return false;
+        }
+        files.markSkipped(List.of(new Range(position, hole.end())), hole.end());
+        reader.seek(hole.end());
+        inFlight.skipTo(hole.end());
+        if (uncounted.remove(position, hole.end()) > 0) {
+            countRecovered();
+        }
+        unread--;
+        countLoss(1); // the exact number is known at the end of the queue
+        return true;
+    }
+
+    private synchronized void countRecovered() {
+        size++;
+        unread++;
+        stats.recovered.increment();
+    }
+
+    private synchronized void countLoss(long events) {
         size -= events;
         stats.droppedCorrupt.add(events);
-        stats.corruptBytes.add(bytes);
-        stats.recordError("skipped corrupt data in the queue");
-        LOG.error(
-                "Skipped {} corrupt bytes before position {} of queue {}; at least {} events are lost",
-                bytes,
-                reader.position(),
-                directory,
-                events);
+    }
+
+    @Override
+    public synchronized boolean repair(List<JournalRecord> records) throws IOException {
+        List<JournalRecord> repaired = isClosed ? List.of() : journal.repair(records);
+        for (JournalRecord record : repaired) {
+            if (uncounted.remove(record.position(), record.end()) > 0) {
+                countRecovered();
+            }
+        }
+        return !repaired.isEmpty();
     }
 
     @Override
@@ -233,23 +262,27 @@ public final class DurableOutbox implements Outbox {
         }
         while (true) {
             if (undecodedRecord == null) {
-                undecodedRecord = readRecord();
+                undecodedRecord = readRecord(Long.MAX_VALUE, true);
             }
             if (undecodedRecord == null) {
                 return null;
             }
             Optional<QueuedEvent> event = decoder.read(undecodedRecord);
-            int length = undecodedRecord.length;
+
             undecodedRecord = null;
             if (event.isPresent()) {
                 String originalId = event.get().id();
-                String id = originalId == null ? checkpoint.eventId(reader.position()) : originalId;
+                String id =
+                        originalId == null
+                                ? QueueJournal.eventId(files.id(), reader.position())
+                                : originalId;
                 var entry = new Entry(id, reader.position(), event.get());
                 inFlight.add(entry);
                 return entry;
             }
             inFlight.skipTo(reader.position());
-            countLoss(1, length);
+            DamageReports.report(journal.owner(), directory, 0, "an event cannot be decoded");
+            countLoss(1);
         }
     }
 
@@ -272,10 +305,10 @@ public final class DurableOutbox implements Outbox {
 
     @Override
     public synchronized void checkpoint() throws IOException {
-        if (checkpoint.position() != inFlight.head()) {
-            checkpoint.write(inFlight.head());
+        if (journal.start() != inFlight.head()) {
+
             journal.deleteBefore(inFlight.head());
-            onChange.run();
+            files.onChange();
         }
     }
 
@@ -290,7 +323,7 @@ public final class DurableOutbox implements Outbox {
         if (inFlight.isEmpty() && inFlight.head() < end) {
             dropped += undecodedRecord == null ? 0 : 1;
             undecodedRecord = null;
-            while (reader.position() < end && readRecord() != null) {
+            while (readRecord(end, false) != null) {
                 dropped++;
             }
             inFlight.skipTo(reader.position());
@@ -300,45 +333,16 @@ public final class DurableOutbox implements Outbox {
         return dropped;
     }
 
-    /** Acknowledges all events before the position, because another node has taken them over. */
+    @Override
     public synchronized void acknowledge(long position) throws IOException {
-        if (position > inFlight.head()) {
+        if (!isClosed && position > inFlight.head()) {
             stats.returned.add(discardBefore(Math.min(position, journal.end())));
         }
     }
 
-    /**
-     * Sets the listener that runs when events are added or the checkpoint advances.
-     *
-     * @param listener replaces the previous listener; must not block
-     */
-    public void setListener(Runnable listener) {
-        onChange = listener;
-    }
-
-    /** Returns the ID of the journal that positions refer to. */
-    public synchronized long journalId() {
-        return checkpoint.journalId();
-    }
-
-    /** Assigns a new journal ID, which invalidates the positions held by other nodes. */
-    public synchronized void regenerateJournalId() throws IOException {
-        checkpoint.regenerateJournalId();
-    }
-
-    /** Returns the checkpointed position before which all events are acknowledged. */
-    public long acknowledgedPosition() {
-        return checkpoint.position();
-    }
-
-    /** Returns the position of the next event to be added. */
-    public long end() {
-        return journal.end();
-    }
-
-    /** Returns a journal reader that starts at the given position. */
-    public JournalReader reader(long position) {
-        return new JournalReader(journal, position);
+    @Override
+    public QueueJournal files() {
+        return files;
     }
 
     @Override
@@ -375,9 +379,8 @@ public final class DurableOutbox implements Outbox {
             isClosed = true;
             stats.returned.add(size);
         }
-        try (journal;
-                reader;
-                checkpoint) {
+        try (files;
+                reader) {
             checkpoint();
         }
     }

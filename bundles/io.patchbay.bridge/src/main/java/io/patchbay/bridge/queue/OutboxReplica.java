@@ -7,30 +7,31 @@ import io.patchbay.support.journal.JournalReader;
 import io.patchbay.support.journal.JournalRecord;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * A copy of another node's outbox, with the same records at the same positions, starting at the
- * first unacknowledged record. Not thread-safe.
+ * A copy of another node's queue or dead letters, with the same records at the same positions,
+ * starting at the first unacknowledged record. Not thread-safe.
  */
-public final class OutboxReplica implements AutoCloseable {
+public final class OutboxReplica implements ReplicatedQueue, AutoCloseable {
     private static final long SEGMENT_BYTES = 8L << 20;
 
     private final Journal journal;
-    private final JournalCheckpoint checkpoint;
+    private final QueueJournal files;
+    private final long journalId;
 
     /** The position after the last record, including uncommitted records. */
     private long nextPosition;
 
-    /**
-     * A batch of events.
-     *
-     * @param end the position at which the next batch starts
-     * @param corruptBytes the number of damaged bytes that were skipped
-     */
-    public record EventBatch(List<QueuedEvent> events, long end, long corruptBytes) {}
+    /** The removed dead letters, according to the records before {@link #scannedEnd}. */
+    private final Set<Long> removedIds = new HashSet<>();
+
+    private long scannedEnd;
 
     /**
      * Opens or creates a replica.
@@ -43,9 +44,9 @@ public final class OutboxReplica implements AutoCloseable {
 
     OutboxReplica(Path directory, DataOwner owner, long journalId, long segmentBytes)
             throws IOException {
-        this.journal = Journal.open(directory, segmentBytes, owner);
-        this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal, journalId);
-        journal.deleteBefore(checkpoint.position());
+        this.files = new QueueJournal(directory, owner, segmentBytes);
+        this.journal = files.journal();
+        this.journalId = journalId;
         nextPosition = journal.end();
     }
 
@@ -79,32 +80,60 @@ public final class OutboxReplica implements AutoCloseable {
         journal.commit();
     }
 
-    /** Acknowledges all events before the position. */
+    @Override
+    public QueueJournal files() {
+        return files;
+    }
+
+    @Override
+    public boolean repair(List<JournalRecord> records) throws IOException {
+        scannedEnd = 0;
+        return !journal.repair(records).isEmpty();
+    }
+
+    @Override
     public void acknowledge(long position) throws IOException {
-        if (position > checkpoint.position()) {
-            checkpoint.write(position);
+        if (position > journal.start()) {
+
             journal.deleteBefore(position);
             nextPosition = Math.max(nextPosition, position);
         }
     }
 
-    /** Returns the oldest unacknowledged events, up to approximately the given size. */
-    public EventBatch readOldest(QueuedEventCodec codec, int maxBytes) throws IOException {
+    /** Decodes records of a queue. The events keep the IDs that they have on the leader. */
+    public List<QueuedEvent> toEvents(List<JournalRecord> records, QueuedEventCodec codec)
+            throws IOException {
         var events = new ArrayList<QueuedEvent>();
-        try (var reader = new JournalReader(journal, acknowledgedPosition())) {
-            long limit = acknowledgedPosition() + maxBytes;
-            byte[] record = reader.next();
-            while (record != null) {
-                String id = checkpoint.eventId(reader.position());
-                codec.read(record).ifPresent(event -> events.add(event.withIdIfAbsent(id)));
-                record = reader.position() < limit ? reader.next() : null;
-            }
-            return new EventBatch(events, reader.position(), reader.corruptBytes());
+        for (JournalRecord record : records) {
+            String id = QueueJournal.eventId(journalId, record.end());
+            codec.read(record.bytes()).ifPresent(event -> events.add(event.withIdIfAbsent(id)));
         }
+        return events;
+    }
+
+    /** Decodes records of a dead-letter queue, except the dead letters that were removed later. */
+    public List<DeadLetter> toDeadLetters(List<JournalRecord> records) throws IOException {
+        try (var reader = new JournalReader(journal, scannedEnd)) {
+            for (byte[] record = reader.next(); record != null; record = reader.next()) {
+                removedIds.addAll(DeadLetterQueue.removedIds(record));
+            }
+            scannedEnd = reader.position();
+        }
+        removedIds.removeIf(id -> id < journal.start());
+        return records.stream()
+                .filter(
+                        record ->
+                                DeadLetterQueue.isDeadLetter(record.bytes())
+                                        && !removedIds.contains(record.position()))
+                .map(
+                        record ->
+                                DeadLetterQueue.decode(
+                                        record.position(), ByteBuffer.wrap(record.bytes())))
+                .toList();
     }
 
     public long acknowledgedPosition() {
-        return checkpoint.position();
+        return journal.start();
     }
 
     /** Returns the position before which all records are replicated or acknowledged. */
@@ -114,8 +143,6 @@ public final class OutboxReplica implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (journal) {
-            checkpoint.close();
-        }
+        files.close();
     }
 }

@@ -58,9 +58,6 @@ public final class MappingStats {
     /** Records that the connector reports as lost. They were never {@link #received}. */
     public final LongAdder droppedUnread = new LongAdder();
 
-    /** Bytes of the queue that were skipped because they are damaged or missing. */
-    public final LongAdder corruptBytes = new LongAdder();
-
     /** Replies to requests: sent with a result, sent with an error, or not sent. */
     public final LongAdder resultReplies = new LongAdder();
 

@@ -279,6 +279,7 @@ class FailoverTest {
     void losesNoEventsUnderRandomFailures(int seed) throws Exception {
         var random = new Random(seed);
         var published = new ArrayList<Long>();
+        long incidents = QueueDurabilityTest.incidents();
         for (int step = 0; step < 60; step++) {
             String name = NAMES.get(random.nextInt(3));
             String other = NAMES.get(random.nextInt(3));
@@ -321,6 +322,7 @@ class FailoverTest {
         sendAll();
 
         assertThat(cluster.received).containsAll(published);
+        assertThat(QueueDurabilityTest.incidents()).isEqualTo(incidents);
     }
 
     static IntStream seeds() {

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.failover;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;
@@ -60,6 +61,7 @@ final class SimulatedCluster {
         private final DurableOutbox outbox;
         private final QueueReplicator.ReplicationHandle replication;
         private boolean isFull;
+        final DeadLetterQueue deadLetters;
 
         private Member(String name) throws IOException {
             self = new Node(name, ++bootCount);
@@ -74,7 +76,10 @@ final class SimulatedCluster {
                             loop);
             replicator.connect(this);
             outbox = new DurableOutbox(queue, OWNER, NO_FORMATS);
-            replication = replicator.replicate(MAPPING, outbox, queue, this::takeOver);
+            replication = replicator.replicate(MAPPING, outbox, this::takeOver);
+            deadLetters =
+                    new DeadLetterQueue(nodeDirectory.resolve("dead-letters"), OWNER, 1 << 20);
+            replicator.replicate(MAPPING, deadLetters);
         }
 
         private CompletableFuture<Void> takeOver(List<QueuedEvent> events) {
@@ -189,7 +194,8 @@ final class SimulatedCluster {
 
     /** Simulates a crash. */
     void kill(String name) {
-        members.remove(name);
+        // Its loop keeps running, and must not write to the files of its successor.
+        members.remove(name).replicator.close();
         List.copyOf(channels.keySet()).stream()
                 .filter(endpoints -> endpoints.contains(name))
                 .forEach(this::closeChannel);
@@ -223,6 +229,13 @@ final class SimulatedCluster {
                             second.self,
                             0));
         }
+    }
+
+    /** Stops the messages between two nodes, but leaves their channel open. */
+    void freeze(String nodeA, String nodeB) {
+        InMemoryChannel channel = channels.get(endpoints(nodeA, nodeB));
+        channel.freeze();
+        channel.other().freeze();
     }
 
     /** Disconnects two nodes from each other. */

@@ -98,7 +98,7 @@ class InboundPublisherTest {
                                 loopDetector,
                                 FORMATS,
                                 stats));
-        deadLetters = new DeadLetterQueue(directory, OWNER, 1 << 20);
+        deadLetters = new DeadLetterQueue(directory.resolve("dead-letters"), OWNER, 1 << 20);
         publisher =
                 new InboundPublisher(
                         converter,

@@ -49,7 +49,7 @@ class OutboxWriterTest {
 
     @BeforeEach
     void open() throws IOException {
-        outbox = new DurableOutbox(directory, OWNER, name -> Optional.empty());
+        outbox = new DurableOutbox(directory.resolve("queue"), OWNER, name -> Optional.empty());
     }
 
     @AfterEach

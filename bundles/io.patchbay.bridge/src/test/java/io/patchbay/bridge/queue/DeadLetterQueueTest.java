@@ -33,26 +33,26 @@ class DeadLetterQueueTest {
 
     @Test
     void persistsEntriesUntilRemoved() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
             queue.add(deadLetters(3, 10));
             assertThat(causes(queue)).containsExactly("cause 0", "cause 1", "cause 2");
 
             assertThat(queue.remove(List.of(queue.ids().get(1), 4711L))).isEqualTo(1);
         }
 
-        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
             assertThat(causes(queue)).containsExactly("cause 0", "cause 2");
             queue.remove(queue.ids());
         }
 
-        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
             assertThat(queue.size()).isZero();
         }
     }
 
     @Test
     void paginatesEntries() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
             queue.add(deadLetters(5, 10));
 
             List<DeadLetter> first = queue.list(-1, 2);
@@ -64,7 +64,7 @@ class DeadLetterQueueTest {
 
     @Test
     void evictsOldestEntriesAtSizeLimit() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, OWNER, 10_000)) {
+        try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, 10_000)) {
             for (int i = 0; i < 10; i++) {
                 queue.add(deadLetters(5, 1000));
             }
@@ -77,7 +77,7 @@ class DeadLetterQueueTest {
 
     @Test
     void recoversFromFailedWrite() throws IOException {
-        try (var queue = new DeadLetterQueue(directory, OWNER, LIMIT)) {
+        try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
             queue.add(deadLetters(1, 10));
             Thread.currentThread().interrupt(); // closes the file
             assertThatThrownBy(() -> queue.add(deadLetters(5, 10))).isInstanceOf(IOException.class);
@@ -92,7 +92,7 @@ class DeadLetterQueueTest {
 
     @Test
     void oversizedEntryKeepsItsCauseAndEvictsNoOthers(@TempDir Path folder) throws IOException {
-        try (var queue = new DeadLetterQueue(folder, OWNER, 1000)) {
+        try (var queue = new DeadLetterQueue(folder.resolve("queue"), OWNER, 1000)) {
             queue.add(
                     List.of(
                             DeadLetter.of("small", new byte[10]),
@@ -107,20 +107,21 @@ class DeadLetterQueueTest {
 
     @Test
     void countsEntryDamagedWhileOpen(@TempDir Path folder) throws IOException {
-        try (var queue = new DeadLetterQueue(folder, OWNER, 1 << 20)) {
+        try (var queue = new DeadLetterQueue(folder.resolve("queue"), OWNER, 1 << 20)) {
             queue.add(
                     List.of(
                             DeadLetter.of("damaged", new byte[10]),
                             DeadLetter.of("intact", new byte[10])));
             try (var file =
-                    new RandomAccessFile(folder.resolve("0".repeat(16) + ".log").toFile(), "rw")) {
+                    new RandomAccessFile(
+                            folder.resolve("queue/" + "0".repeat(16) + ".log").toFile(), "rw")) {
                 file.seek(Journal.HEADER_BYTES);
                 file.write(77);
             }
 
             assertThat(queue.list(-1, 10)).extracting(DeadLetter::cause).containsExactly("intact");
             assertThat(queue.size()).isEqualTo(1);
-            assertThat(queue.corruptBytes()).isPositive();
+            assertThat(queue.files().holeBytes()).isPositive();
         }
     }
 }

@@ -44,12 +44,12 @@ class OutboxReplicaTest {
 
     private OutboxReplica open() throws IOException {
         return new OutboxReplica(
-                directory.resolve("replica"), OWNER, original.journalId(), SEGMENT_BYTES);
+                directory.resolve("replica"), OWNER, original.files().id(), SEGMENT_BYTES);
     }
 
     /** Copies records starting at a position and returns the position after the last one. */
     private long copy(OutboxReplica replica, long from, int count) throws IOException {
-        try (JournalReader reader = original.reader(from)) {
+        try (JournalReader reader = new JournalReader(original.files().journal(), from)) {
             for (int i = 0; i < count; i++) {
                 byte[] record = reader.next();
                 replica.add(JournalRecord.endingAt(reader.position(), record));
@@ -60,9 +60,7 @@ class OutboxReplicaTest {
     }
 
     private static List<Long> publicationIds(OutboxReplica replica) throws IOException {
-        return replica.readOldest(new QueuedEventCodec(NO_FORMATS), 1 << 20).events().stream()
-                .map(QueuedEvent::publication)
-                .toList();
+        return events(replica).stream().map(QueuedEvent::publication).toList();
     }
 
     @Test
@@ -70,8 +68,7 @@ class OutboxReplicaTest {
         try (OutboxReplica replica = open()) {
             copy(replica, 0, 1);
 
-            QueuedEvent copied =
-                    replica.readOldest(new QueuedEventCodec(NO_FORMATS), 1).events().getFirst();
+            QueuedEvent copied = events(replica).getFirst();
 
             assertThat(copied.id()).isEqualTo(original.next().id());
         }
@@ -96,7 +93,7 @@ class OutboxReplicaTest {
     }
 
     private long positionAfter(int count) throws IOException {
-        try (JournalReader reader = original.reader(0)) {
+        try (JournalReader reader = new JournalReader(original.files().journal(), 0)) {
             for (int i = 0; i < count; i++) {
                 reader.next();
             }
@@ -117,12 +114,18 @@ class OutboxReplicaTest {
             assertThat(replica.acknowledgedPosition()).isEqualTo(later);
             assertThat(replica.end()).isEqualTo(end);
             assertThat(publicationIds(replica)).hasSize(40).startsWith(50L);
-            replica.acknowledge(original.end());
+            replica.acknowledge(original.files().journal().end());
         }
 
         try (OutboxReplica replica = open()) {
-            assertThat(replica.end()).isEqualTo(original.end());
+            assertThat(replica.end()).isEqualTo(original.files().journal().end());
             assertThat(publicationIds(replica)).isEmpty();
         }
+    }
+
+    private static List<QueuedEvent> events(OutboxReplica replica) throws IOException {
+        return replica.toEvents(
+                replica.files().read(0, replica.end(), 1 << 20).records(),
+                new QueuedEventCodec(NO_FORMATS));
     }
 }

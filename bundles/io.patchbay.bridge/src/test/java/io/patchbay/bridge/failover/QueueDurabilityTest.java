@@ -1,0 +1,239 @@
+package io.patchbay.bridge.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.bridge.failover.SimulatedCluster.Member;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.support.journal.DamageReports;
+import io.patchbay.support.journal.DataOwner;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+class QueueDurabilityTest {
+    private static final List<Long> EVENTS = List.of(1L, 2L, 3L, 4L, 5L);
+    private static final String SEGMENT = "/0000000000000000.log";
+    private static final String REPLICA = "n2/replicas/orders/[0-9a-f]+-n1.replica";
+
+    @TempDir Path directory;
+    private SimulatedCluster cluster;
+
+    enum Fault {
+        DELETE,
+        TRUNCATE,
+        CORRUPT
+    }
+
+    static long incidents() {
+        return Stream.of(DataOwner.Kind.values())
+                .mapToLong(kind -> DamageReports.totals(kind).incidents())
+                .sum();
+    }
+
+    @BeforeEach
+    void queueBacklog() throws IOException {
+        cluster = new SimulatedCluster(directory);
+        Member first = cluster.start("n1");
+        cluster.start("n2");
+        first.publish(1, 2, 3, 4, 5);
+        first.deadLetters.add(
+                Stream.of("a", "removed", "b")
+                        .map(cause -> DeadLetter.of(cause, new byte[10]))
+                        .toList());
+        first.deadLetters.remove(List.of(first.deadLetters.ids().get(1)));
+        awaitReady("n1");
+        awaitReady("n2");
+        cluster.advanceSeconds(1);
+    }
+
+    private Member node(String name) {
+        return cluster.running(name).orElseThrow();
+    }
+
+    private void awaitReady(String name) {
+        for (int i = 0; node(name).replicator().unmetCondition().isPresent(); i++) {
+            assertThat(i).as("%s", node(name).replicator().unmetCondition()).isLessThan(20);
+            cluster.advanceSeconds(1);
+        }
+    }
+
+    private void damage(String pattern, Fault fault) throws IOException {
+        Path file;
+        try (Stream<Path> files = Files.walk(directory)) {
+            file =
+                    files.filter(path -> directory.relativize(path).toString().matches(pattern))
+                            .findAny()
+                            .orElseThrow();
+        }
+        if (fault == Fault.DELETE) {
+            Files.move(file, directory.resolve("deleted"));
+            return;
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, fault == Fault.CORRUPT ? bytes : Arrays.copyOf(bytes, bytes.length / 2));
+    }
+
+    /** Sends the queued events of nodes, and returns the causes of their dead letters. */
+    private List<String> drain(String... names) throws IOException {
+        var causes = new ArrayList<String>();
+        for (String name : names) {
+            node(name).send(100);
+            node(name).deadLetters.list(-1, 100).forEach(entry -> causes.add(entry.cause()));
+        }
+        return causes;
+    }
+
+    static List<Arguments> faults() {
+        var faults = new ArrayList<Arguments>();
+        for (String journal : List.of("n1/queue", "n1/dead-letters", REPLICA)) {
+            for (String file : List.of("", SEGMENT, "/committed", ".state")) {
+                for (Fault fault :
+                        file.isEmpty() ? List.of(Fault.DELETE) : List.of(Fault.values())) {
+                    faults.add(Arguments.of(journal + file, fault, true));
+                    faults.add(Arguments.of(journal + file, fault, false));
+                }
+            }
+        }
+        return faults;
+    }
+
+    @ParameterizedTest
+    @MethodSource("faults")
+    void reportsAndRepairsEveryKindOfFile(String file, Fault fault, boolean isStopped)
+            throws IOException {
+        long before = incidents();
+        String damaged = file.substring(0, 2);
+        String other = damaged.equals("n1") ? "n2" : "n1";
+        damage(file, fault);
+        if (isStopped) {
+            cluster.kill(damaged);
+            cluster.start(damaged);
+        }
+        cluster.advanceSeconds(8);
+        assertThat(incidents()).isGreaterThan(before);
+
+        cluster.kill(other);
+        node(damaged).replicator().onNodeRemoved(other);
+        cluster.advanceSeconds(1);
+
+        assertThat(drain(damaged)).containsOnly("a", "b");
+        assertThat(cluster.received).containsAll(EVENTS);
+    }
+
+    @Test
+    void leaderFetchesHoleBeforeSendingLaterEvents() throws IOException {
+        damage("n1/queue" + SEGMENT, Fault.CORRUPT);
+        drain("n1");
+        assertThat(cluster.received).containsExactly(1L, 2L);
+
+        cluster.advanceSeconds(1);
+        drain("n1", "n2");
+
+        assertThat(cluster.received).isEqualTo(EVENTS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void absentFollowerDeliversWhatLeaderSkipped(boolean isSuperseded) throws IOException {
+        cluster.kill("n2");
+        damage("n1/queue" + SEGMENT, Fault.CORRUPT);
+        if (isSuperseded) {
+            cluster.start("n3");
+        }
+        cluster.advanceSeconds(20);
+        drain("n1");
+        assertThat(cluster.received).containsExactly(1L, 2L, 4L, 5L);
+        cluster.kill("n1");
+        cluster.start("n1");
+
+        cluster.start("n2");
+        cluster.advanceSeconds(8);
+        drain("n1", "n2");
+
+        assertThat(cluster.received).containsExactly(1L, 2L, 4L, 5L, 3L);
+    }
+
+    @Test
+    void returningLeaderDeliversWhatFollowerSkipped() throws IOException {
+        cluster.kill("n1");
+        damage(REPLICA + SEGMENT, Fault.CORRUPT);
+        cluster.advanceSeconds(8);
+        assertThat(drain("n2")).isEmpty();
+
+        cluster.start("n1");
+        cluster.advanceSeconds(2);
+
+        assertThat(drain("n1")).containsExactly("a", "b");
+        assertThat(cluster.received).containsExactly(1L, 2L, 4L, 5L, 3L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n,2", "n,3", "m,2", "m,3"})
+    void losesNothingWhenNodesAreReplacedInTurn(String prefix, int size) throws IOException {
+        long before = incidents();
+        if (size == 3) {
+            cluster.start("n3");
+            awaitReady("n3");
+        }
+        var names = new String[size];
+        for (int i = 1; i <= size; i++) {
+            cluster.kill("n" + i);
+            cluster.wipeDisk("n" + i);
+            names[i - 1] = prefix + i;
+            cluster.start(prefix + i);
+            awaitReady(prefix + i);
+        }
+
+        assertThat(drain(names)).containsExactly("a", "b");
+        assertThat(cluster.received).isEqualTo(EVENTS);
+        assertThat(incidents()).isEqualTo(before);
+    }
+
+    @Test
+    void onlyNewNodeStaysUnreadyWhileEventsHaveOneCopy() throws IOException {
+        cluster.kill("n1");
+        cluster.kill("n2");
+        cluster.start("n2").setFull(true);
+        QueueReplicator added = cluster.start("n3").replicator();
+        for (int i = 0; i < 80; i++) {
+            assertThat(added.unmetCondition().orElseThrow()).contains("bytes left", "n2");
+            node("n2").replicator().unmetCondition();
+            cluster.advanceSeconds(1);
+        }
+        assertThat(node("n2").replicator().unmetCondition()).isEmpty();
+
+        node("n2").setFull(false);
+        awaitReady("n3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void hungFollowerDoesNotHoldUpPublishers(boolean hasOtherNode) throws IOException {
+        if (hasOtherNode) {
+            cluster.start("n3");
+        }
+        cluster.freeze("n1", "n2");
+        node("n1").publish(6);
+        var replicated = node("n1").replication().whenReplicated();
+
+        cluster.advanceSeconds(hasOtherNode ? 2 : 6);
+
+        assertThat(replicated).isCompleted();
+        assertThat(node("n1").replicationStatus().unreplicatedBytes() == 0).isEqualTo(hasOtherNode);
+    }
+}
