@@ -28,7 +28,7 @@ class KafkaClusterIT {
     private Admin kafka;
 
     @Test
-    void releasesGroupsAfterRenameAndDeletionButNotAfterRollback() throws Exception {
+    void keepsGroupsAfterRenameRollbackAndChangeOfCluster() throws Exception {
         try (KafkaBroker broker = startBroker("broker");
                 Admin client = Admin.create(Map.of("bootstrap.servers", broker.plainEndpoint()));
                 ManagedRouter n1 = node("n1", "");
@@ -42,7 +42,7 @@ class KafkaClusterIT {
 
             add(admin, "renamed");
             admin.result("bondy.bridge.remove", "first");
-            eventually().until(() -> groups().equals(List.of("patchbay-renamed")));
+            eventually().until(() -> memberCount("patchbay-first") == 0);
 
             Object backup = Caller.dict(admin.result("bondy.backup.create")).get("filename");
             eventually()
@@ -65,7 +65,8 @@ class KafkaClusterIT {
             try (KafkaBroker other = startBroker("other")) {
                 other.produce(TOPIC, "before the first start");
                 admin.result("bondy.bridge.link.update", "kafka", link(other));
-                eventually().until(() -> groups().equals(List.of("patchbay-later")));
+                n1.process().awaitLog("keeping consumer group patchbay-renamed");
+                assertThat(groups()).contains("patchbay-first", "patchbay-renamed");
                 try (Admin moved =
                         Admin.create(Map.of("bootstrap.servers", other.plainEndpoint()))) {
                     kafka = moved;
@@ -75,9 +76,6 @@ class KafkaClusterIT {
                                     .partitionsToOffsetAndMetadata();
                     assertThat(offsets.get()).hasSize(SHARDS);
                     assertThat(delivered(admin)).isOne();
-
-                    admin.result("bondy.bridge.remove", "renamed");
-                    eventually().until(() -> groups().isEmpty());
                 }
             }
         }

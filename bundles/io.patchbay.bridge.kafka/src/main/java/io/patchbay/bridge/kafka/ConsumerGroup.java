@@ -10,11 +10,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,9 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
-/** Creates, shrinks and deletes the consumer group of a mapping. Methods block. */
+/** Prepares the consumer group of a mapping. Only the broker expires offsets. Methods block. */
 record ConsumerGroup(Admin admin, ConsumerSettings settings) {
-    private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroup.class);
 
     /**
      * Adapts the committed offsets to the topics of the mapping, before its consumer joins.
@@ -38,34 +34,13 @@ record ConsumerGroup(Admin admin, ConsumerSettings settings) {
         if (previous != null && previous.hasSameTopics(settings)) {
             return Map.of();
         }
-        if (previous != null && previous.ownsGroup() && settings.ownsGroup()) {
-            deleteUnusedOffsets();
-        }
+
         return settings.beginsAtEnd() ? commitEndOffsets(findUnreadTopics(previous)) : Map.of();
     }
 
     private Set<TopicPartition> committedPartitions() throws Exception {
         var offsets = admin.listConsumerGroupOffsets(settings.group());
         return new HashSet<>(await(offsets.partitionsToOffsetAndMetadata()).keySet());
-    }
-
-    /** Keeps lag monitors from reporting the topics that the mapping no longer reads. */
-    private void deleteUnusedOffsets() throws Exception {
-        Set<TopicPartition> unused = committedPartitions();
-        unused.removeIf(partition -> settings.selects(partition.topic()));
-        if (unused.isEmpty()) {
-            return;
-        }
-        try {
-            await(admin.deleteConsumerGroupOffsets(settings.group(), unused).all());
-        } catch (ExecutionException e) {
-            // The consumer of another node may still be subscribed. That node tries again.
-            LOG.warn(
-                    "Mapping {}: failed to delete the Kafka offsets of {}: {}; they will expire",
-                    settings.name(),
-                    unused,
-                    KafkaErrorClassifier.describe(e));
-        }
     }
 
     /** Returns the topics that the mapping starts to read now. Only these begin at their end. */
@@ -109,20 +84,6 @@ record ConsumerGroup(Admin admin, ConsumerSettings settings) {
                 return ends;
             }
             throw e;
-        }
-    }
-
-    /** Deletes the group, unless the operator has named it. Fails while it has members. */
-    void delete() throws Exception {
-        if (!settings.ownsGroup()) {
-            return;
-        }
-        try {
-            await(admin.deleteConsumerGroups(List.of(settings.group())).all());
-        } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof GroupIdNotFoundException)) {
-                throw e;
-            }
         }
     }
 }

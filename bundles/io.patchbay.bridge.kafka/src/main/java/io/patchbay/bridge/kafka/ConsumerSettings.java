@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
  *
  * @param name the mapping name
  * @param pattern selects the topics if {@code topics} is empty
- * @param ownsGroup whether the group is named after the mapping, so that nothing else uses it
  * @param beginsAtEnd whether the records from before the mapping's first start are skipped
  * @param beginMillis the time from which partitions without a committed offset are consumed, or
  *     {@code null} for their beginning
@@ -34,7 +33,6 @@ record ConsumerSettings(
         String name,
         List<String> topics,
         @Nullable Pattern pattern,
-        boolean ownsGroup,
         boolean beginsAtEnd,
         @Nullable Long beginMillis,
         boolean skipCorruptRecords,
@@ -69,7 +67,6 @@ record ConsumerSettings(
                 mapping,
                 options.topics(),
                 options.compiledPattern().orElse(null),
-                options.group().isEmpty(),
                 options.begin().equalsIgnoreCase("latest"),
                 SourceOptions.parseTime(options.begin()).orElse(null),
                 options.damaged().equals("dead_letter"),

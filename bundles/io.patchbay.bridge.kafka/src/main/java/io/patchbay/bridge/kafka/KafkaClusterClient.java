@@ -10,8 +10,6 @@ import io.patchbay.bridge.kafka.KafkaLinkSettings.Cluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -23,7 +21,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
@@ -113,30 +110,6 @@ final class KafkaClusterClient implements AutoCloseable {
         try {
             var options = new DescribeClusterOptions().timeoutMs((int) probeTimeout.toMillis());
             return healthCheck.admin().describeCluster(options).clusterId().get();
-        } catch (ExecutionException e) {
-            throw new IOException(describe(e));
-        }
-    }
-
-    /**
-     * Also compares the IDs of topics, because container images have a fixed cluster ID. Blocks.
-     */
-    boolean isSameCluster(KafkaClusterClient other) throws IOException, InterruptedException {
-        if (!Objects.equals(clusterId(), other.clusterId())) {
-            return false;
-        }
-        Map<String, TopicListing> others = other.listTopics();
-        return listTopics().values().stream()
-                .allMatch(it -> it.topicId().equals(others.getOrDefault(it.name(), it).topicId()));
-    }
-
-    private Map<String, TopicListing> listTopics() throws IOException, InterruptedException {
-        try {
-            var options =
-                    new ListTopicsOptions()
-                            .listInternal(true)
-                            .timeoutMs((int) probeTimeout.toMillis());
-            return healthCheck.admin().listTopics(options).namesToListings().get();
         } catch (ExecutionException e) {
             throw new IOException(describe(e));
         }

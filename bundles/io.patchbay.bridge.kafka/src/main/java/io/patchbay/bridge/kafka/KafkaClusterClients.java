@@ -66,13 +66,6 @@ record KafkaClusterClients(
     }
 
     @Override
-    public void release(String mapping, int shard, ConfigReader options) throws Exception {
-        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
-        cluster.group(ConsumerSettings.of(mapping, shard, options, cluster.clientConfig()))
-                .delete();
-    }
-
-    @Override
     public List<Map<String, Object>> resetOffsets(
             String mapping, ConfigReader options, ConfigReader position) throws Exception {
         KafkaClusterClient cluster = ClusterOption.select(clusters, options);

@@ -16,7 +16,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -99,26 +98,6 @@ public final class KafkaConnector implements BridgeConnector {
     public String sourceAddress(ConfigReader settings, ConfigReader options) {
         return String.join(
                 ",", new TreeSet<>(Cluster.of(selectClient(settings, options)).endpoints()));
-    }
-
-    @Override
-    public boolean isSameBroker(
-            String link,
-            ConfigReader formerSettings,
-            ConfigReader formerOptions,
-            ConfigReader settings,
-            ConfigReader options)
-            throws Exception {
-        ConfigReader former = selectClient(formerSettings, formerOptions);
-        ConfigReader current = selectClient(settings, options);
-        if (!Collections.disjoint(
-                Cluster.of(former).endpoints(), Cluster.of(current).endpoints())) {
-            return true;
-        }
-        try (var first = new KafkaClusterClient(link, former, outbound);
-                var second = new KafkaClusterClient(link, current, outbound)) {
-            return first.isSameCluster(second);
-        }
     }
 
     private static ConfigReader selectClient(ConfigReader settings, ConfigReader options) {

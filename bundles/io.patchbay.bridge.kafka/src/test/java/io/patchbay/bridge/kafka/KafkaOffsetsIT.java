@@ -6,11 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.testkit.RecordingRecordHandler;
 
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -145,7 +143,7 @@ class KafkaOffsetsIT {
     }
 
     @Test
-    void replacesTheOffsetsOfARemovedTopic() throws Exception {
+    void keepsTheOffsetsOfARemovedTopic() throws Exception {
         String added = KafkaFixture.createTopic(1);
         produce(added, 0, "old");
         Map<String, Object> before = Map.of("topics", topic, "begin", "latest");
@@ -154,39 +152,18 @@ class KafkaOffsetsIT {
 
         resume(Map.of("topics", added, "begin", "latest"), before).close();
 
-        assertThat(KafkaFixture.committedOffset(group, topic)).isEqualTo(-1);
+        assertThat(KafkaFixture.committedOffset(group, topic)).isZero();
         assertThat(KafkaFixture.committedOffset(group, added)).isEqualTo(1);
     }
 
     @Test
-    void deletesOnlyTheGroupThatIsNamedAfterTheMapping() throws Exception {
-        Map<String, Object> own = Map.of("topics", topic, "begin", "latest");
-        Map<String, Object> named = Map.of("topics", topic, "begin", "latest", "group", topic);
-        start(own).close();
-        start(named).close();
+    void keepsTheGroupOfARemovedMapping() throws Exception {
+        Map<String, Object> options = Map.of("topics", topic, "begin", "latest");
+        start(options).close();
 
-        connection.release(mapping, 0, ConfigReader.of(own));
-        connection.release(mapping, 0, ConfigReader.of(named));
+        connection.release(mapping, 0, ConfigReader.of(options));
 
-        assertThat(admin.listGroups().all().get())
-                .extracting(GroupListing::groupId)
-                .contains(topic)
-                .doesNotContain(group);
-    }
-
-    @Test
-    void recognizesItsClusterAtAnotherAddress() throws Exception {
-        var connector = new KafkaConnector(OutboundService.standalone());
-        String address = KafkaFixture.BROKER.plainEndpoint();
-        String host = address.startsWith("localhost") ? "127.0.0.1" : "localhost";
-        ConfigReader former = ConfigReader.of(Map.of("endpoints", address));
-        ConfigReader alias =
-                ConfigReader.of(Map.of("endpoints", address.replaceFirst("[^:]+", host)));
-        ConfigReader options = ConfigReader.of(Map.of("topics", topic));
-
-        assertThat(connector.sourceAddress(alias, options))
-                .isNotEqualTo(connector.sourceAddress(former, options));
-        assertThat(connector.isSameBroker("a", former, options, alias, options)).isTrue();
+        assertThat(KafkaFixture.committedOffset(group, topic)).isZero();
     }
 
     private Source start(Map<String, Object> options) throws Exception {
