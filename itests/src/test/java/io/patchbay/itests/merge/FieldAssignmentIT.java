@@ -90,7 +90,6 @@ class FieldAssignmentIT {
                 ranked("dynamic_authorizer", "app.check", null),
                 ranked("role_authorizers", Map.of("ops", "app.check"), Map.of()),
                 ranked("disabled_features", List.of("call_canceling"), List.of()),
-                ranked("history", List.of(), List.of(Map.of("uri", "news"))),
                 ranked("quotas", Map.of("sessions_max", 5), Map.of()),
                 ranked("quotas", Map.of("sessions_max", 5), Map.of("sessions_max", 6)),
                 ranked("quotas", Map.of(), Map.of("sessions_max", "unlimited")),
@@ -204,10 +203,10 @@ class FieldAssignmentIT {
                                         Field::target,
                                         Collectors.mapping(Field::name, Collectors.toList())));
 
-        // These cannot be changed once they are set.
+        // These cannot be changed once they are set, and history rules merge one by one.
         assertThat(RealmRecord.FIELDS)
                 .filteredOn(name -> !covered.get(Target.REALM).contains(name))
-                .containsOnly("uri", "is_prototype", "prototype_uri", "is_sso_realm");
+                .containsOnly("uri", "is_prototype", "prototype_uri", "is_sso_realm", "history");
         // A password always changes, because it gets a new salt.
         assertThat(UserRecord.FIELDS)
                 .filteredOn(name -> !covered.get(Target.USER).contains(name))
@@ -249,5 +248,30 @@ class FieldAssignmentIT {
         cluster.heal();
 
         assertThat(other.users.get(REALM, "alice")).containsEntry("groups", List.of());
+    }
+
+    @Test
+    void historyRulesMergeOneByOne() {
+        Field history = unranked("history", null, null);
+        assign(other, history, List.of(Map.of("uri", "edited"), Map.of("uri", "removed")));
+        cluster.heal();
+        cluster.isolate(lagging);
+        assign(
+                lagging,
+                history,
+                List.of(Map.of("uri", "edited", "events_max", 7), Map.of("uri", "removed")));
+        cluster.now += 1000;
+        assign(
+                other,
+                history,
+                List.of(Map.of("uri", "edited"), Map.of("uri", "added", "events_max", 8)));
+
+        cluster.heal();
+
+        for (SimulatedNode node : cluster.nodes()) {
+            assertThat(node.records.realm(REALM).orElseThrow().rules().history())
+                    .map(rule -> rule.uri() + " " + rule.events())
+                    .containsExactly("edited 7", "added 8");
+        }
     }
 }

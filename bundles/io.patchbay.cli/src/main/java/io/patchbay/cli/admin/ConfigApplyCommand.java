@@ -32,7 +32,7 @@ public final class ConfigApplyCommand {
                         "apply",
                         "Show the edits of files that wait for confirmation, and apply them.")
                 .details(
-                        "An edit waits if it would delete a realm, or delete or overwrite a record"
+                        "An edit waits if it would delete a realm, lower a history limit, or delete or overwrite a record"
                                 + " that the file does not own. The command fails if a plan changes"
                                 + " after it was shown. In a cluster, run it for one node that has the"
                                 + " intended files.")

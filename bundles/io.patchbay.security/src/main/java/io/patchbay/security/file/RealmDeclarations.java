@@ -15,6 +15,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRevision;
 import io.patchbay.security.repository.SecurityRepository;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Change;
 import io.patchbay.support.reload.DeclaredRecords;
 import io.patchbay.wamp.Uri;
@@ -294,10 +295,28 @@ final class RealmDeclarations implements DeclaredRecords {
         if (!declarations.containsKey(key)) {
             return findRemovalHazard(id, edits);
         }
+        if (id.map().equals(RecordId.REALMS) && lowersHistoryLimit(id.realm())) {
+            return Optional.of("a lower limit of a history rule deletes the events beyond it");
+        }
         boolean isNewRealm = edits.contains(RecordId.realm(id.realm()).fileKey());
         return isNewRealm || exists(id.realm())
                 ? Optional.empty()
                 : Optional.of("this restores its realm, which the management API has deleted");
+    }
+
+    private boolean lowersHistoryLimit(Uri realm) {
+        List<HistoryRule> declared = Objects.requireNonNull(realms.get(realm)).rules().history();
+        return repository.realm(realm).stream()
+                .flatMap(stored -> stored.rules().history().stream())
+                .anyMatch(old -> declared.stream().anyMatch(rule -> lowersLimit(old, rule)));
+    }
+
+    private static boolean lowersLimit(HistoryRule old, HistoryRule rule) {
+        boolean lowersAge =
+                !rule.age().isZero() && (old.age().isZero() || rule.age().compareTo(old.age()) < 0);
+        return rule.match() == old.match()
+                && rule.uri().equals(old.uri())
+                && (lowersAge || rule.events() < old.events() || rule.bytes() < old.bytes());
     }
 
     private Optional<String> findRemovalHazard(RecordId id, Set<String> edits) {

@@ -30,11 +30,19 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
     public static final String ALLOW_CONNECTIONS = "allow_connections";
     public static final String PROTOTYPE = "prototype_uri";
     public static final String AUTHENTICATORS = "dynamic_authenticators";
+    public static final String HISTORY = "history";
     public static final String SSO = "sso_realm_uri";
     public static final Set<String> REALM_KEYS = Set.of("private_keys", "encryption_keys");
 
     static final Set<String> SET_FIELDS =
-            Set.of(GROUPS, ALIASES, KEYS, "private_keys", "encryption_keys", "disabled_features");
+            Set.of(
+                    GROUPS,
+                    ALIASES,
+                    KEYS,
+                    HISTORY,
+                    "private_keys",
+                    "encryption_keys",
+                    "disabled_features");
     static final Set<String> OBJECT_FIELDS =
             Set.of(
                     "meta",

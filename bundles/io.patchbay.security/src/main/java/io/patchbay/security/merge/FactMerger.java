@@ -106,8 +106,7 @@ final class FactMerger {
                     "disabled_features" ->
                     fact == null ? -1 : fact.target();
             case RealmQuotasCodec.FIELD -> quotaRank(fact);
-            case "history" ->
-                    fact != null && fact.value() instanceof List<?> rules ? -rules.size() : 0;
+
             case Fact.AUTHENTICATORS, SHARED_AUTHENTICATORS -> fact == null ? 1 : 0;
             default -> 0;
         };

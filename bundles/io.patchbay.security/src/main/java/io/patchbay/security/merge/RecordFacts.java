@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -120,10 +121,27 @@ public final class RecordFacts {
             members.forEach((key, member) -> put(new Fact(field, key.toString(), member, 0)));
             return;
         }
-        set(field, value);
         if (Fact.SET_FIELDS.contains(field) && value instanceof List<?> elements) {
-            elements.forEach(element -> put(new Fact(field, String.valueOf(element), element, 0)));
+            set(field, elements.stream().map(RecordFacts::memberOf).toList());
+            // Of two history rules for one pattern, the first is in force.
+            elements.reversed()
+                    .forEach(element -> put(new Fact(field, memberOf(element), element, 0)));
+        } else {
+            set(field, value);
         }
+    }
+
+    /** Identifies an element. A history rule stays the same when its limits change. */
+    private static String memberOf(@Nullable Object element) {
+        return element instanceof Map<?, ?> rule
+                ? rule.get("match") + " " + rule.get("uri")
+                : String.valueOf(element);
+    }
+
+    private List<Object> elementValues(String field) {
+        return elements(field).stream()
+                .map(member -> Objects.requireNonNull(value(Fact.name(field, member))))
+                .toList();
     }
 
     public Set<String> names() {
@@ -181,7 +199,7 @@ public final class RecordFacts {
         var objects = new HashMap<String, Map<String, @Nullable Object>>();
         for (Fact fact : byName.values()) {
             if (Fact.SET_FIELDS.contains(fact.field())) {
-                json.computeIfAbsent(fact.field(), this::elements);
+                json.computeIfAbsent(fact.field(), this::elementValues);
             } else if (fact.member() != null) {
                 objects.computeIfAbsent(fact.field(), field -> new HashMap<>())
                         .put(fact.member(), fact.value());

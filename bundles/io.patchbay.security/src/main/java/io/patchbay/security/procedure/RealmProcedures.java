@@ -102,7 +102,7 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
                         .runs(call -> realms.update(uri(call), call.dictArg("data"))),
                 onMaster(
                                 "realm.delete",
-                                "Delete a realm and its data",
+                                "Delete a realm and its records",
                                 uri,
                                 keyword("force", BOOLEAN))
                         .route("DELETE /realms/{realm}")

@@ -114,7 +114,12 @@ public final class RecordTransaction implements RecordView {
      * compete with the changes that this node has not received, even if nothing changed here.
      */
     public void markAssigned(RecordId id, Stream<String> fields) {
-        reassertFacts(id, fields.map(Fact::assignmentOf).collect(Collectors.toSet()));
+        // A list of history rules says nothing about the rules that its author has not seen.
+        reassertFacts(
+                id,
+                fields.filter(field -> !field.equals(Fact.HISTORY))
+                        .map(Fact::assignmentOf)
+                        .collect(Collectors.toSet()));
     }
 
     /**
@@ -397,6 +402,11 @@ public final class RecordTransaction implements RecordView {
                             value.ifPresent(bytes -> visitor.accept(id, bytes));
                         }
                     });
+        }
+
+        @Override
+        public String lastRestoreId() {
+            return base.lastRestoreId();
         }
 
         @Override

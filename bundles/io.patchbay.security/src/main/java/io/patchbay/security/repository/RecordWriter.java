@@ -253,6 +253,10 @@ record RecordWriter(
         if (isUnreadable(id)) {
             return Math.max(name.generation(), highestChildGeneration(id).orElse(0));
         }
+        if (origin == WriteOrigin.USER && id.map().equals(RecordId.REALMS)) {
+            // A restore may have removed a namesake without a marker, whose logs and queues remain.
+            return name.generation() + (stored.lastRestoreId().hashCode() & Integer.MAX_VALUE);
+        }
         return name.generation();
     }
 

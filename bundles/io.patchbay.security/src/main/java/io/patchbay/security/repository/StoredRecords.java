@@ -24,6 +24,11 @@ interface StoredRecords {
     /** Returns the IDs of a map's corrupt records. */
     Set<RecordId> corruptIds(String map);
 
+    /** See {@link Store#lastRestoreId}. Empty if no restore is known. */
+    default String lastRestoreId() {
+        return "";
+    }
+
     default Optional<RecordEnvelope> envelope(RecordId id) {
         return read(id).map(RecordEnvelope::decode);
     }
@@ -48,6 +53,11 @@ interface StoredRecords {
                         .forEach(
                                 prefix,
                                 (key, value) -> visitor.accept(new RecordId(map, key), value));
+            }
+
+            @Override
+            public String lastRestoreId() {
+                return store.lastRestoreId().orElse("");
             }
 
             @Override

@@ -416,4 +416,16 @@ class RealmDeclarationsTest {
             assertThat(new RealmFixture(REALMS, store).directory().find(REALM)).isPresent();
         }
     }
+
+    @Test
+    void lowerHistoryLimitWaitsForConfirmation() {
+        String file =
+                REALMS.replace(
+                        "true}", "true, \"history\": [{\"uri\": \"%1$s\", \"%1$s\": %2$d}]}");
+        for (String limit : List.of("events_max", "bytes_max", "age_max_s")) {
+            assertThat(fixture.editRealms(file.formatted(limit, 1000))).isEmpty();
+            assertThat(fixture.editRealms(file.formatted(limit, 100))).isPresent();
+            assertThat(fixture.editRealms(file.formatted(limit, 2000))).isEmpty();
+        }
+    }
 }

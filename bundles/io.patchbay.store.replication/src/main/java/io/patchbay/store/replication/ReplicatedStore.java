@@ -253,8 +253,17 @@ final class ReplicatedStore implements Store {
     public CompletionStage<BackupSummary> restore(Path file) {
         // The node stays in its cluster even if the backup was taken in another one.
         Supplier<CompletionStage<BackupSummary>> restore =
-                () -> replicator == null ? local.restore(file) : replicator.restore(file);
+                () -> replicator == null ? restoreUnreplicated(file) : replicator.restore(file);
         return ifWritable(true, restore)
                 .thenCompose(summary -> identity.save().thenApply(saved -> summary));
+    }
+
+    private CompletionStage<BackupSummary> restoreUnreplicated(Path file) {
+        return local.restore(file)
+                .thenCompose(
+                        summary -> {
+                            Change marker = RecordReceipts.restoreMarker(local.incarnation());
+                            return local.commit(List.of(marker)).thenApply(marked -> summary);
+                        });
     }
 }

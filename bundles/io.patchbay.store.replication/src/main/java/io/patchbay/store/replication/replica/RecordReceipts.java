@@ -40,7 +40,7 @@ public record RecordReceipts(ReplicaStorage storage) {
     }
 
     /** Returns the change that tells other nodes of a restore. */
-    static Change restoreMarker(String id) {
+    public static Change restoreMarker(String id) {
         return Change.put(RESTORE_MAP, RESTORE_KEY, id.getBytes(UTF_8));
     }
 

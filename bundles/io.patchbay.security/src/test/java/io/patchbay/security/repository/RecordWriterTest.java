@@ -1,0 +1,52 @@
+package io.patchbay.security.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.security.merge.RecordEnvelope;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.spi.store.WriteOrigin;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+class RecordWriterTest {
+    private record EmptyRecords(String lastRestoreId) implements StoredRecords {
+        @Override
+        public Optional<byte[]> read(RecordId id) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void scan(String map, String prefix, BiConsumer<RecordId, byte[]> visitor) {}
+
+        @Override
+        public Set<RecordId> corruptIds(String map) {
+            return Set.of();
+        }
+    }
+
+    private static long createRealm(String restoreId, WriteOrigin origin) {
+        var transaction =
+                new RecordTransaction(
+                        new EmptyRecords(restoreId), origin, InstantSource.system(), new Random(1));
+        transaction.put(RecordId.realm(Uri.of("shop")), Map.of("uri", "shop"));
+        return RecordEnvelope.decode(transaction.writes().getFirst().value())
+                .lineage()
+                .generation();
+    }
+
+    @Test
+    void onlyItsFileBringsBackRealmThatRestoreHasRemoved() {
+        assertThat(createRealm("restored", WriteOrigin.USER))
+                .isNotEqualTo(createRealm("", WriteOrigin.USER));
+        assertThat(createRealm("restored", WriteOrigin.FILE))
+                .isEqualTo(createRealm("", WriteOrigin.FILE));
+    }
+}
