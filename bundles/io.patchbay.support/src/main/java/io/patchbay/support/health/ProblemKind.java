@@ -52,6 +52,11 @@ public enum ProblemKind {
     /** The limits of a realm's histories and queues exceed its share. Subject: the realm. */
     DISK_OVERCOMMITTED(Severity.WARNING, "lower their bytes_max, or add disk space"),
 
+    /** Data without an owner will be deleted. Subject: {@code history} or {@code bridge}. */
+    DATA_DETACHED(
+            Severity.WARNING,
+            "restore its rule, mapping or realm, or purge it; see 'patchbay detached list'"),
+
     /** The stored records of a realm have used most of their quota. Subject: the realm. */
     RECORD_QUOTA_LOW(
             Severity.WARNING,
