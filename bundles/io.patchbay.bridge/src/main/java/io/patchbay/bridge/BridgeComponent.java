@@ -18,6 +18,7 @@ import io.patchbay.bridge.config.LinkSecretResolver;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
+import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
@@ -113,7 +114,7 @@ public final class BridgeComponent
         this.replicator =
                 new QueueReplicator(
                         settings.directory().resolve("_replicas"),
-                        specs::realmOf,
+                        id -> specs.realmOf(MappingData.mappingOf(id)),
                         formats,
                         settings.failoverTimeout(),
                         diskLoop);
@@ -128,6 +129,11 @@ public final class BridgeComponent
                         Map.of("node", "patchbay", "agent", agent),
                         shardAssignment,
                         replicator,
+                        new MappingData(
+                                settings.directory(),
+                                base.resolve("data/catalog/bridge"),
+                                sessions,
+                                replicator),
                         new ConverterRegistry(base, secretResolver, this::connectorTimeout));
         this.bridges = new LinkAndMappingManager(context, secretResolver, this::connectorTimeout);
         var validator =

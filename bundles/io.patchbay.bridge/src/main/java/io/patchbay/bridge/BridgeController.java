@@ -172,6 +172,10 @@ final class BridgeController {
                 specs.storeDeclarations(current); // another node may have applied its files
             }
             bridges.retryFailedStarts();
+            if (current != null && isAttached) {
+                bridges.context().data().catalog().syncPurges(current);
+                bridges.sweepData();
+            }
             if (current != null
                     && isStoringFiles
                     && isRoutingReady
@@ -219,6 +223,7 @@ final class BridgeController {
                 specs.storeDeclarations(current);
             }
             specs.load(current);
+            bridges.context().data().catalog().syncPurges(current);
         }
         bridges.apply(specs.links(), specs.mappings());
         if (current != null && !isAttached && configuration.isLoaded()) {

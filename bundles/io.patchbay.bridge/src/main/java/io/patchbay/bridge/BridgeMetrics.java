@@ -102,7 +102,7 @@ final class BridgeMetrics {
         sink.gauge("dead_letters", "Number of entries in the dead-letter queue", deadLetters);
         sink.gauge("mapping_up", "Whether the mapping is healthy", isUp ? 1 : 0);
 
-        var replication = mapping.context.replicator().status(mapping.spec().name());
+        var replication = mapping.context.replicator().status(mapping.dataId);
         sink.gauge(
                 "unreplicated_bytes",
                 "Queued bytes not yet replicated to another node",

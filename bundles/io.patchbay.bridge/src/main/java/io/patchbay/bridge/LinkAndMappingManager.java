@@ -13,7 +13,6 @@ import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.outbound.MappingSubscription;
 import io.patchbay.bridge.outbound.OutboundMapping;
-import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
@@ -22,6 +21,8 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.journal.DataCatalog;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 
@@ -30,13 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -269,6 +269,25 @@ final class LinkAndMappingManager implements AutoCloseable {
         apply(appliedLinks, appliedMappings, Set.of(name));
     }
 
+    /** Restarts the mappings whose data or realm was replaced, and detaches unused data. */
+    synchronized void sweepData() {
+        if (isStopping) {
+            return;
+        }
+        if (mappings.values().stream().anyMatch(LinkAndMappingManager::hasStaleData)) {
+            apply(appliedLinks, appliedMappings);
+        }
+        var used = new HashSet<String>();
+        appliedMappings.forEach(spec -> used.add(context.data().idOf(spec)));
+        mappings.values().forEach(mapping -> used.add(mapping.dataId));
+        releaser.releases().forEach(release -> used.add(release.dataId));
+        context.data().sweep(used);
+    }
+
+    private static boolean hasStaleData(RunningMapping mapping) {
+        return !mapping.dataId.equals(mapping.context.data().idOf(mapping.spec()));
+    }
+
     /** Tries again to start the mappings that failed to start, if that is due. */
     void retryFailedStarts() {
         Long due = retryStartNanos;
@@ -358,6 +377,9 @@ final class LinkAndMappingManager implements AutoCloseable {
         for (RunningMapping mapping : obsolete) {
             if (mappingSpecs.containsKey(mapping.spec().name())) {
                 mapping.close();
+                if (hasStaleData(mapping)) {
+                    deleteFilesIfEmpty(mapping);
+                }
                 mapping.stats.clearOngoingError(); // the new specification may have fixed the error
             } else {
                 removeMapping(mapping.spec().name());
@@ -373,6 +395,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         MappingSpec spec = mappingSpecs.get(mapping.spec().name());
         return spec == null
                 || !mapping.spec().equalsIgnoringPaused(spec)
+                || hasStaleData(mapping)
                 || (mapping instanceof InboundMapping
                         && !Objects.equals(mapping.link.spec(), linkSpecs.get(spec.link())));
     }
@@ -484,40 +507,20 @@ final class LinkAndMappingManager implements AutoCloseable {
         deleteFilesIfEmpty(removed);
     }
 
-    /** Deletes the directory of a closed mapping that no longer exists. */
-    static void deleteFilesIfEmpty(RunningMapping removed) {
-        String name = removed.spec().name();
+    /** Deletes the journals of a closed mapping, unless they have events that must be detached. */
+    static void deleteFilesIfEmpty(RunningMapping closed) {
+        DataCatalog catalog = closed.context.data().catalog();
         try {
-            long remaining = removed.remainingEvents();
-            if (remaining == 0) {
-                QueueJournal.delete(removed.directory().resolve("queue"));
-                QueueJournal.delete(removed.directory().resolve("dead-letters"));
-                deleteRecursively(removed.directory());
-            } else {
-                LOG.warn(
-                        "Mapping {} was removed; {} undelivered events remain in {}"
-                                + " until a mapping with the same name is added",
-                        name,
-                        remaining,
-                        removed.directory());
-            }
-        } catch (IOException e) {
-            LOG.warn(
-                    "Mapping {} was removed, but its queue in {} cannot be read;"
-                            + " keeping the files",
-                    name,
-                    removed.directory(),
-                    e);
-        }
-    }
+            if (closed.remainingEvents() == 0) {
 
-    private static void deleteRecursively(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
+                catalog.deleteConsumed(closed.dataId, DataOwner.Kind.DEAD_LETTERS);
+                // An inbound mapping has not counted the queue of an outbound predecessor.
+                if (closed instanceof OutboundMapping) {
+                    catalog.deleteConsumed(closed.dataId, DataOwner.Kind.QUEUE);
+                }
             }
-        } catch (IOException e) {
-            LOG.warn("Failed to delete queue directory {}", directory, e);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("Failed to clean up {}; keeping the files", closed.directory(), e);
         }
     }
 
@@ -694,6 +697,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         mappings.clear();
         closeConcurrently(links.values(), link -> link.close(CLOSE_TIMEOUT_MILLIS));
         links.clear();
+        context.data().catalog().close();
         releaser.save();
     }
 

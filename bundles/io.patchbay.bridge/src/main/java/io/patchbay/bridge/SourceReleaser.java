@@ -20,7 +20,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -424,16 +423,16 @@ final class SourceReleaser implements SourceHistory {
         if (current.release().isDone() && current.release().isInUse()) {
             ledger.remove(current.entry());
             LOG.info(
-                    "Mapping {}: keeping {}, because its broker has only changed its address",
+                    "Mapping {}: keeping {}, because its broker may only have changed its address",
                     name,
                     current.entry().id());
         } else if (current.release().isDone()) {
             ledger.remove(current.entry());
-            LOG.info("Mapping {}: released {} at the broker", name, current.entry().id());
+            LOG.info("Mapping {}: released {}", name, current.entry().id());
         }
         errorLogger.update(name, "", System.nanoTime());
-        Path directory = current.release().directory();
-        if (bridges.mapping(name).isEmpty() && !Files.exists(directory.resolve("queue"))) {
+
+        if (bridges.mapping(name).isEmpty()) {
             LinkAndMappingManager.deleteFilesIfEmpty(current.release());
         }
     }

@@ -18,6 +18,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
+import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
@@ -88,6 +89,8 @@ class ConverterLifecycleTest {
                         Map.of(),
                         new ShardAssignment(),
                         replicator,
+                        new MappingData(
+                                directory, directory.resolve("_catalog"), realm, replicator),
                         converters);
         bridges =
                 new LinkAndMappingManager(

@@ -18,6 +18,7 @@ import io.patchbay.wamp.Uri;
 import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +41,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     /** Set by a test to end the current session. */
     public volatile boolean isSessionKilled;
 
+    volatile long generation;
     volatile Runnable afterTapClosed = () -> {};
 
     /** A publication or call. A test checks the condition when it routes the request. */
@@ -168,5 +170,10 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     @Override
     public Optional<Session> find(Uri realm, long id) {
         return Optional.empty();
+    }
+
+    @Override
+    public OptionalLong generation(Uri realm) {
+        return OptionalLong.of(generation);
     }
 }

@@ -16,6 +16,7 @@ import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
+import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
@@ -88,6 +89,9 @@ class LinkAndMappingManagerTest {
     @BeforeEach
     void open() {
         var replicas = directory.resolve("_replicas");
+        var replicator =
+                new QueueReplicator(
+                        replicas, mapping -> "shop", NO_FORMATS, Duration.ofSeconds(5), diskLoop);
         var context =
                 new BridgeContext(
                         realm,
@@ -98,12 +102,9 @@ class LinkAndMappingManagerTest {
                         () -> origin,
                         Map.of("node", "patchbay"),
                         shardAssignment,
-                        new QueueReplicator(
-                                replicas,
-                                mapping -> "shop",
-                                NO_FORMATS,
-                                Duration.ofSeconds(5),
-                                diskLoop),
+                        replicator,
+                        new MappingData(
+                                directory, directory.resolve("_catalog"), realm, replicator),
                         new ConverterRegistry(directory, settings -> settings, () -> timeout));
         bridges = new LinkAndMappingManager(context, settings -> settings, () -> timeout);
         bridges.addConnector("list", new ListConnector(), Map.of());
@@ -580,5 +581,24 @@ class LinkAndMappingManagerTest {
         await(() -> opened.get() == 2 && mapping.state().equals("running"));
         assertThat(closed).hasValue(1);
         assertThat(mapping.stats.lastError().cause()).isEqualTo("the thread has died");
+    }
+
+    @Test
+    void keepsQueueFromNewRealmOfSameNameUntilItsOwnReturns() throws Exception {
+        MappingSpec mapping = ordersMapping("exact", TOPIC, "event ");
+        apply(mapping.withPaused(true));
+        realm.publish(TOPIC, 1).join();
+
+        realm.generation = 1;
+        CompletableFuture<Void> early = realm.publish(TOPIC, 2);
+        bridges.sweepData();
+        early.join();
+        apply(mapping);
+
+        assertThat(awaitRecords(1)).containsExactly("event 2");
+        assertThat(bridges.context().data().catalog().ids(true)).containsExactly("orders");
+        realm.generation = 0;
+        bridges.sweepData();
+        assertThat(awaitRecords(1)).containsExactly("event 1");
     }
 }

@@ -13,6 +13,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
+import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
@@ -71,6 +72,9 @@ class SourceReleaserTest {
     @BeforeEach
     void open() {
         Duration timeout = Duration.ofMinutes(10);
+        var replicator =
+                new QueueReplicator(
+                        directory.resolve("_r"), mapping -> "shop", NO_FORMATS, timeout, diskLoop);
         var context =
                 new BridgeContext(
                         realm,
@@ -81,12 +85,9 @@ class SourceReleaserTest {
                         () -> "origin",
                         Map.of(),
                         shardAssignment,
-                        new QueueReplicator(
-                                directory.resolve("_r"),
-                                mapping -> "shop",
-                                NO_FORMATS,
-                                timeout,
-                                diskLoop),
+                        replicator,
+                        new MappingData(
+                                directory, directory.resolve("_catalog"), realm, replicator),
                         new ConverterRegistry(directory, settings -> settings, () -> timeout));
         bridges = new LinkAndMappingManager(context, settings -> settings, () -> timeout);
         bridges.addConnector("sessions", new SessionConnector(), Map.of());

@@ -10,6 +10,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /** An OSGi service of the core that opens in-process sessions. Thread-safe. */
@@ -87,6 +88,14 @@ public interface LocalSessions {
      */
     default boolean isServing(Uri realm) {
         return true;
+    }
+
+    /**
+     * Returns the number that distinguishes a realm from deleted realms with the same URI, or empty
+     * if the realm does not exist. It is the same on all nodes. Does not block.
+     */
+    default OptionalLong generation(Uri realm) {
+        return OptionalLong.of(0);
     }
 
     /** Returns the session of any client by ID, or empty if it is not in the realm. */

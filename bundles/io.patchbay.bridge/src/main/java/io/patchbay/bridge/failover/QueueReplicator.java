@@ -37,7 +37,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
@@ -471,6 +474,31 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     @Override
     public void onNodeRemoved(String node) {
         execute(() -> follower.onNodeRemoved(node));
+    }
+
+    /** Deletes the replicas of a mapping that does not run. Blocks. */
+    public void deleteReplicas(String mapping) throws IOException {
+        var deletion =
+                new FutureTask<>(
+                        () -> {
+                            for (QueueReplica replica : replicas.all()) {
+                                if (replica.queue.mapping().equals(mapping)) {
+                                    replicas.delete(replica);
+                                }
+                            }
+                            return true;
+                        });
+        loop.execute(deletion);
+        try {
+            deletion.get(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(e);
+        } finally {
+            deletion.cancel(false);
+        }
     }
 
     public ReplicationStatus status(String mapping) {

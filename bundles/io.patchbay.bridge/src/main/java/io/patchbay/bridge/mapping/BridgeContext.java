@@ -31,6 +31,7 @@ public record BridgeContext(
         Map<String, Object> broker,
         ShardAssignment shardAssignment,
         QueueReplicator replicator,
+        MappingData data,
         ConverterRegistry converters) {
     /** Returns the router properties, with the name of this node once it is known. */
     @Override

@@ -49,6 +49,10 @@ public abstract class RunningMapping implements AutoCloseable {
     public final ConnectionSupervisor link;
     public final MappingStats stats;
     public final DeadLetterQueue deadLetters;
+
+    /** Names the directory of the mapping, and its queue in the cluster. */
+    public final String dataId;
+
     private final boolean ownsDeadLetters;
     private final Thread thread;
     private final ConverterRegistry.Scope converters;
@@ -80,6 +84,7 @@ public abstract class RunningMapping implements AutoCloseable {
         this.link = link;
         this.context = context;
         this.stats = stats;
+        this.dataId = context.data().attach(spec);
         this.converters = context.converters().newScope(() -> !canUseLink());
         this.ownsDeadLetters = shared == null;
         this.deadLetters =
@@ -95,7 +100,7 @@ public abstract class RunningMapping implements AutoCloseable {
 
     public final void start() {
         if (ownsDeadLetters) {
-            deadLetterReplication = context.replicator().replicate(spec.name(), deadLetters);
+            deadLetterReplication = context.replicator().replicate(dataId, deadLetters);
         }
         thread.start();
     }
@@ -105,7 +110,7 @@ public abstract class RunningMapping implements AutoCloseable {
     }
 
     public final Path directory() {
-        return context.directory().resolve(spec.name());
+        return context.directory().resolve(dataId);
     }
 
     /** Applies a specification that differs only in its paused flag. */
@@ -360,7 +365,7 @@ public abstract class RunningMapping implements AutoCloseable {
         status.put("queued_bytes", depth.bytes());
         status.put("oldest_ms", ageMillis(depth.oldestTimestamp()));
         status.put("lag", lag());
-        QueueReplicator.ReplicationStatus replication = context.replicator().status(spec.name());
+        QueueReplicator.ReplicationStatus replication = context.replicator().status(dataId);
         status.put("follower", replication.follower());
         status.put("replication_lag_bytes", replication.unreplicatedBytes());
         status.put("replicas", replication.replicaBytes());

@@ -123,6 +123,7 @@ public final class OutboundMapping extends RunningMapping {
                 replication == null || queue.copies() == 1
                         ? () -> CompletableFuture.completedFuture(null)
                         : replication::whenReplicated;
+        subscription.writer().holdWhile(() -> context.data().isRealmReplaced(spec(), dataId));
         return subscription.writer().start(target, limits, whenReplicated, this::wakeDispatcher);
     }
 
@@ -132,7 +133,7 @@ public final class OutboundMapping extends RunningMapping {
      */
     private @Nullable ReplicationHandle startReplication(Outbox currentOutbox) {
         return currentOutbox instanceof DurableOutbox durable
-                ? context.replicator().replicate(spec().name(), durable, this::takeOver)
+                ? context.replicator().replicate(dataId, durable, this::takeOver)
                 : null;
     }
 

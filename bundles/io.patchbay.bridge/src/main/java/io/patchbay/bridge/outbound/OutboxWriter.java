@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -71,6 +72,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     private long unwrittenEvents;
     private volatile String writeError = "";
     private volatile long writeErrorNanos;
+    private volatile BooleanSupplier mustHold = () -> false;
     private boolean isClosed;
 
     /**
@@ -237,6 +239,11 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         return worker;
     }
 
+    /** Leaves the events for the next worker while the outbox is about to be replaced. */
+    void holdWhile(BooleanSupplier condition) {
+        mustHold = condition;
+    }
+
     /** Stops accepting events. */
     public synchronized void close() {
         isClosed = true;
@@ -283,6 +290,10 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                 boolean isLast = false;
                 while (!isLast && !hasFailed) {
                     isLast = awaitEvents();
+                    if (mustHold.getAsBoolean()) {
+                        Thread.sleep(CAPACITY_POLL_MILLIS);
+                        continue;
+                    }
                     Batch batch = takeBatch();
                     if (!batch.events.isEmpty()) {
                         write(batch, false);

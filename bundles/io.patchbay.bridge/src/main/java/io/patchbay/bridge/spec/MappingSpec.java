@@ -129,6 +129,11 @@ public record MappingSpec(
             @WhenAbsent(value = "256MiB", min = 1 << 16, max = 1L << 50) long bytesMax,
             Optional<String> topic) {}
 
+    /** Returns the URI of the realm in which the mapping subscribes, publishes or calls. */
+    public String realm() {
+        return match != null ? match.realm() : String.valueOf(action.get("realm"));
+    }
+
     /** Parses a mapping and rejects unknown keys. */
     public static MappingSpec read(Map<String, Object> json) {
         return read(ConfigReader.of(json), UnknownKeyPolicy.REJECT);

@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -96,6 +97,13 @@ public final class LocalRealmSessions implements LocalSessions {
     @Override
     public ListenerRegistration watch(RealmListener listener) {
         return realms.watch(listener);
+    }
+
+    @Override
+    public OptionalLong generation(Uri realm) {
+        return realms.find(realm)
+                .map(found -> OptionalLong.of(found.generation()))
+                .orElse(OptionalLong.empty());
     }
 
     @Override

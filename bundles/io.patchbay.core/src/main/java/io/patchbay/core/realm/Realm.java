@@ -108,7 +108,7 @@ public final class Realm implements RealmPeers {
     }
 
     /** See {@link RealmSecurity#generation}. */
-    long generation() {
+    public long generation() {
         return generation;
     }
 

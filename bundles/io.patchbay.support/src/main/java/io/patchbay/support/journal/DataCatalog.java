@@ -100,8 +100,9 @@ public final class DataCatalog implements AutoCloseable {
         /** Returns the directories that an ID may have, or none if it is another file's name. */
         Map<DataOwner.Kind, Path> directoriesOf(String id);
 
-        /** Closes the files that are open although their data is detached. */
-        default void beforeDelete(String id) throws IOException {}
+        /** Closes or deletes what belongs to a directory, but is open or outside it. */
+        default void beforeDelete(String id, DataOwner.Kind kind, Path directory)
+                throws IOException {}
     }
 
     /**
@@ -453,9 +454,8 @@ public final class DataCatalog implements AutoCloseable {
                 (id, reason) -> {
                     Entry entry = Objects.requireNonNull(entries.get(id));
                     try {
-                        layout.beforeDelete(id);
-                        for (Path directory : layout.directoriesOf(id).values()) {
-                            delete(id, directory);
+                        for (DataOwner.Kind kind : layout.directoriesOf(id).keySet()) {
+                            delete(id, kind);
                         }
                         entries.remove(id);
                         isChanged = true;
@@ -475,10 +475,12 @@ public final class DataCatalog implements AutoCloseable {
         Entry entry = entries.get(id);
         isChanged |= entry != null && entry.kinds.remove(kind);
         save();
-        delete(id, Objects.requireNonNull(layout.directoriesOf(id).get(kind)));
+        delete(id, kind);
     }
 
-    private void delete(String id, Path directory) throws IOException {
+    private void delete(String id, DataOwner.Kind kind) throws IOException {
+        Path directory = Objects.requireNonNull(layout.directoriesOf(id).get(kind));
+        layout.beforeDelete(id, kind, directory);
         for (Path each : walk(directory)) {
             Files.delete(each);
         }
