@@ -100,6 +100,7 @@ public final class Main {
                         SecurityCommands.source(),
                         SecurityCommands.session(),
                         HistoryCommands.history(),
+                        NodeCommands.detached(),
                         TrafficCommands.top(),
                         TraceCommand.command(),
                         TrafficCommands.failures(),

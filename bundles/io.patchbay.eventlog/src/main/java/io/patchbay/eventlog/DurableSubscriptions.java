@@ -60,6 +60,9 @@ final class DurableSubscriptions {
     /** The results of the writes that are not yet part of a commit, by key. */
     private final Map<String, CompletableFuture<Void>> waiting = new HashMap<>();
 
+    /** When each log was last seen detached, in epoch milliseconds by key. */
+    private final Map<Long, Long> lastDetached = new HashMap<>();
+
     private int runningCommits;
     private volatile long expired;
 
@@ -247,13 +250,17 @@ final class DurableSubscriptions {
      */
     List<DurableSubscription> expire() {
         long oldest = context.clock().millis() - expiry().toMillis();
+        lastDetached.values().removeIf(millis -> millis < oldest);
         var remaining = new ArrayList<DurableSubscription>();
         var removals = new ArrayList<String>();
         RecordMap.Visitor visitor =
                 (key, json) -> {
                     Optional<DurableSubscription> value =
                             DurableSubscription.decode(json)
-                                    .filter(found -> found.lastUsedMillis() >= oldest);
+                                    .filter(
+                                            found ->
+                                                    found.lastUsedMillis() >= oldest
+                                                            || isExpiryPostponed(found));
                     if (value.isPresent()) {
                         remaining.add(value.get());
                     } else if (!pending.containsKey(key)) {
@@ -266,6 +273,15 @@ final class DurableSubscriptions {
             write(removals, null).thenRunAsync(() -> onExpired(removals.size()), context.loop());
         }
         return remaining;
+    }
+
+    /** Restarts the expiry of a detached log's subscriptions, which their readers cannot renew. */
+    void postponeExpiry(long log) {
+        lastDetached.put(log, context.clock().millis());
+    }
+
+    private boolean isExpiryPostponed(DurableSubscription subscription) {
+        return lastDetached.containsKey(Position.parse(subscription.position()).log());
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer

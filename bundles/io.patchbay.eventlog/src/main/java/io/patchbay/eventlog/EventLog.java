@@ -33,6 +33,7 @@ final class EventLog {
     private static final long LOSS_REPORT_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final LogId id;
+    private final String dataId;
     private final long key;
     private final LogContext context;
     private final LogCounters counters = new LogCounters();
@@ -71,14 +72,19 @@ final class EventLog {
         static final Lag UNKNOWN = new Lag(0, 0, false);
     }
 
-    EventLog(LogId id, HistoryRule rule, LogContext context) {
+    EventLog(LogId id, String dataId, boolean wasDetached, HistoryRule rule, LogContext context) {
         this.id = id;
-        this.key = Keys.ofLog(id);
+        this.dataId = dataId;
+        this.key = Keys.ofData(dataId);
+        this.hasLostEvents = wasDetached;
         this.rule = rule;
         this.context = context;
-        this.storage = new LogStorage(key, id, rule, context);
+        this.storage = new LogStorage(dataId, id, rule, context);
         this.nextLossReportNanos = context.loop().nanoTime();
         open();
+        if (hasLostEvents) {
+            storage.markIncomplete(); // the files have failed, so no stream reports the gap yet
+        }
     }
 
     private void open() {
@@ -193,6 +199,14 @@ final class EventLog {
         return id;
     }
 
+    String dataId() {
+        return dataId;
+    }
+
+    HistoryRule rule() {
+        return rule;
+    }
+
     long key() {
         return key;
     }
@@ -256,7 +270,7 @@ final class EventLog {
     /** Opens the files again some time after a failure. */
     void retryIfDue() {
         if (isFailed() && context.loop().nanoTime() - failedAtNanos >= REOPEN_DELAY_NANOS) {
-            storage = new LogStorage(key, id, rule, context);
+            storage = new LogStorage(dataId, id, rule, context);
             open();
         }
     }

@@ -72,7 +72,8 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
                         new StoredMembership(store, clusters),
                         loop,
                         InstantSource.system(),
-                        systemBootId());
+                        systemBootId(),
+                        LiveSettings.baseDirectory(bundle).resolve("data/catalog/history"));
     }
 
     /** Registers the services by hand, because they must be withdrawn in a certain order. */

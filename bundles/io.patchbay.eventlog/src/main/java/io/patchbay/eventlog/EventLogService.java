@@ -1,5 +1,6 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionHandler;
@@ -20,6 +21,7 @@ import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.journal.DataCatalog;
 import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Disk;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -74,6 +76,8 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private final EventLoopExecutor loop;
     private final DurableSubscriptions subscriptions;
     private final LogMetrics metrics;
+    private final Store store;
+    private final DataCatalog catalog;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
 
@@ -85,6 +89,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private final Set<EventLog> due = new LinkedHashSet<>();
     private State state = State.RUNNING;
     private long ticks;
+    private @Nullable ListenerRegistration purgeListener;
 
     /** Guards the following three fields. */
     private final Object inboxLock = new Object();
@@ -101,7 +106,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     }
 
     /**
-     * Creates the service, which opens no file before its first log.
+     * Creates the service. Blocks while it reads the catalog of the logs.
      *
      * @param loop the thread of the logs, whose tasks block
      * @param systemBootId changes when the operating system restarts; part of a file name
@@ -112,7 +117,8 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
             Membership membership,
             EventLoopExecutor loop,
             InstantSource clock,
-            String systemBootId) {
+            String systemBootId,
+            Path catalogFile) {
         var directory = new LogDirectory(settings.get().directory());
         this.context =
                 new LogContext(
@@ -127,12 +133,23 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         new CopyProgress());
         this.loop = loop;
         this.disk = Disk.open(directory.path());
+        this.store = store;
+        this.catalog = new DataCatalog("history", catalogFile, directory, clock);
         this.subscriptions = new DurableSubscriptions(store, context);
         this.metrics = new LogMetrics(subscriptions::expired);
     }
 
     /** Starts the timers. */
     public void start() {
+        purgeListener =
+                store.listen(
+                        changes -> {
+                            if (changes.stream()
+                                    .anyMatch(it -> it.map().equals(DataCatalog.PURGES))) {
+                                trySubmit(this::updateCatalog);
+                            }
+                        });
+        catalog.syncPurges(store);
         schedule(this::tick, TICK);
     }
 
@@ -278,6 +295,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
             context.nodes().refresh();
         }
         if (state == State.RUNNING) {
+            updateCatalog();
             logs.values().forEach(EventLog::retryIfDue);
             scrub();
         }
@@ -290,6 +308,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     }
 
     private void sweep() {
+        catalog.ids(true).forEach(id -> subscriptions.postponeExpiry(Keys.ofData(id)));
         var positions = new HashMap<Long, List<Position>>();
         for (DurableSubscription subscription : subscriptions.expire()) {
             Position position = Position.parse(subscription.position());
@@ -313,27 +332,80 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                 () -> {
                     EventLog log = logs.get(id);
                     if (log == null) {
-                        log = new EventLog(id, rule, context);
-                        logs.put(id, log);
-                        logsByKey.put(log.key(), log);
+                        attach(id, rule);
                     } else {
                         log.setRule(rule);
+                        due.add(log);
                     }
-                    due.add(log);
+                });
+    }
+
+    private void attach(LogId id, HistoryRule rule) {
+        String dataId = currentDataId(id);
+        boolean wasDetached =
+                catalog.attach(
+                        dataId, id.realm().toString(), id.match().wireName() + " " + id.uri());
+        var log = new EventLog(id, dataId, wasDetached, rule, context);
+        logs.put(id, log);
+        logsByKey.put(log.key(), log);
+        due.add(log);
+        if (wasDetached) {
+            subscriptions.postponeExpiry(log.key());
+        }
+    }
+
+    private String currentDataId(LogId id) {
+        return catalog.currentId(Keys.hex(Keys.ofLog(id)));
+    }
+
+    /** Replaces the purged logs with empty ones, and lets the catalog see which are in use. */
+    private void updateCatalog() {
+        catalog.syncPurges(store);
+        for (EventLog log : List.copyOf(logs.values())) {
+            if (!log.dataId().equals(catalog.currentId(DataCatalog.keyOf(log.dataId())))) {
+                detach(log.id(), "the history was purged");
+                attach(log.id(), log.rule());
+            }
+        }
+        if (loaded.isDone()) {
+            catalog.sweep(
+                    logs.values().stream().map(EventLog::dataId).collect(Collectors.toSet()),
+                    loop.nanoTime());
+        }
+    }
+
+    /** Deletes the events of a rule on all nodes. The result tells whether the rule exists. */
+    CompletableFuture<Boolean> purge(Uri realm, String match, Uri uri) {
+        return submitRequest(
+                result -> {
+                    Optional<EventLog> found =
+                            logsOf(realm)
+                                    .filter(log -> log.id().match().wireName().equals(match))
+                                    .filter(log -> log.id().uri().equals(uri))
+                                    .findAny();
+                    if (found.isEmpty()) {
+                        result.complete(false);
+                    } else {
+                        forward(
+                                catalog.purge(found.get().dataId()).thenApply(done -> true),
+                                result);
+                    }
                 });
     }
 
     @Override
-    public void delete(LogId id) {
-        trySubmit(
-                () -> {
-                    discard(id);
-                    try {
-                        LogDirectory.delete(context.directory().of(Keys.ofLog(id)));
-                    } catch (IOException e) {
-                        logFailedDeletion(e);
-                    }
-                });
+    public void detach(LogId id) {
+        trySubmit(() -> detach(id, "the history rule was removed"));
+    }
+
+    private void detach(LogId id, String reason) {
+        EventLog log = logs.remove(id);
+        if (log != null) {
+            logsByKey.remove(log.key());
+            log.seal();
+            log.stop(Errors.unavailable(reason));
+        }
+        catalog.detach(log == null ? currentDataId(id) : log.dataId());
     }
 
     @Override
@@ -346,32 +418,10 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                     }
                     List.copyOf(logs.keySet()).stream()
                             .filter(id -> !retained.contains(id))
-                            .forEach(this::discard);
+                            .forEach(id -> detach(id, "the history rule was removed"));
                     declineUnservedFetches();
-                    try {
-                        context.directory()
-                                .retainOnly(
-                                        retained.stream()
-                                                .map(Keys::ofLog)
-                                                .collect(Collectors.toSet()));
-                    } catch (IOException e) {
-                        logFailedDeletion(e);
-                    }
+                    updateCatalog();
                 });
-    }
-
-    private void discard(LogId id) {
-        EventLog log = logs.remove(id);
-        if (log != null) {
-            logsByKey.remove(log.key());
-            log.stop(Errors.unavailable("the history rule was removed"));
-        }
-    }
-
-    private static void logFailedDeletion(IOException cause) {
-        LOG.warn(
-                "Failed to delete the history of a removed rule: {}; retrying at the next start",
-                cause.toString());
     }
 
     @Override
@@ -698,6 +748,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
 
     /** Closes the files after the queued operations, and fails what still waits. */
     public void close() {
+        if (purgeListener != null) {
+            purgeListener.close();
+        }
         synchronized (inboxLock) {
             isStopping = true;
             submit(
@@ -707,6 +760,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         subscriptions.commitWaitingWrites();
                         context.problems().close();
                         disk.close();
+                        catalog.close();
                     });
         }
     }

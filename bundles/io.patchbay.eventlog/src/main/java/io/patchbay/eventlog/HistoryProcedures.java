@@ -1,6 +1,7 @@
 package io.patchbay.eventlog;
 
 import static io.patchbay.api.management.ManagementProcedure.inRealm;
+import static io.patchbay.api.management.ManagementProcedure.onMaster;
 import static io.patchbay.api.management.Schema.BOOLEAN;
 import static io.patchbay.api.management.Schema.INTEGER;
 import static io.patchbay.api.management.Schema.STRING;
@@ -13,7 +14,9 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.eventlog.EventLogService.SubscriptionStatus;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -64,6 +67,15 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                                 call ->
                                         logs.statusOf(call.realm())
                                                 .thenApply(HistoryProcedures::describeLogs)),
+                onMaster(
+                                "history.purge",
+                                "Delete the events of a history rule on all nodes",
+                                Parameter.required("realm", STRING),
+                                Parameter.required("uri", STRING),
+                                Parameter.keyword(
+                                        "match", Schema.enumOf("exact", "prefix", "wildcard")))
+                        .route("DELETE /realms/{realm}/history/{uri}", 204)
+                        .runs(this::purge),
                 inRealm(
                                 "history.subscription.list",
                                 "List the durable subscriptions and their lag",
@@ -137,5 +149,19 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                                 "id");
                     }
                 });
+    }
+
+    private CompletionStage<Void> purge(ManagementCall call) {
+        Uri realm = Uri.of(RealmDirectory.resolveAlias(call.stringArg("realm")));
+        return logs.purge(realm, call.stringKwarg("match", "exact"), Uri.of(call.stringArg("uri")))
+                .thenAccept(
+                        exists -> {
+                            if (!exists) {
+                                throw ManagementError.exception(
+                                        ManagementError.NOT_FOUND,
+                                        "the realm has no history rule with this URI and match policy",
+                                        "uri");
+                            }
+                        });
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.spi.history.LogId;
 import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.journal.DataCatalog;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -23,6 +24,13 @@ final class Keys {
 
     static long ofLog(LogId log) {
         return of(log.realm(), log.generation(), log.match().wireName(), log.uri());
+    }
+
+    /** Returns the key in positions and messages, which changes when the log is purged. */
+    static long ofData(String dataId) {
+        return DataCatalog.keyOf(dataId).equals(dataId)
+                ? HexFormat.fromHexDigitsToLong(dataId)
+                : of(dataId);
     }
 
     static String hex(long key) {

@@ -1,32 +1,35 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.support.journal.DataCatalog;
+import io.patchbay.support.journal.DataOwner;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The directory of all logs, with one subdirectory per log. All methods block. */
-record LogDirectory(Path path) {
+record LogDirectory(Path path) implements DataCatalog.Layout {
     private static final Pattern LOG_NAME = Pattern.compile("[0-9a-f]{16}");
 
     /** Returns the directory of a log, which may not exist. */
-    Path of(long log) {
-        return path.resolve(Keys.hex(log));
+    Path of(String dataId) {
+        return path.resolve(dataId);
     }
 
-    /** Deletes the other logs, but no file that is not named like a log. */
-    void retainOnly(Set<Long> logs) throws IOException {
-        for (Path directory : list(path)) {
-            String name = directory.getFileName().toString();
-            if (LOG_NAME.matcher(name).matches()
-                    && !logs.contains(HexFormat.fromHexDigitsToLong(name))) {
-                delete(directory);
-            }
-        }
+    @Override
+    public List<Path> roots() {
+        return List.of(path);
+    }
+
+    @Override
+    public Map<DataOwner.Kind, Path> directoriesOf(String id) {
+        return LOG_NAME.matcher(DataCatalog.keyOf(id)).matches()
+                ? Map.of(DataOwner.Kind.HISTORY, of(id))
+                : Map.of();
     }
 
     /** Returns the sorted entries of a directory, or none if there is no such directory. */

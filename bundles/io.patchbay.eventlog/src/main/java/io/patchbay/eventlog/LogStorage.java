@@ -67,15 +67,15 @@ final class LogStorage implements AutoCloseable {
     private long changes;
     private long scrubbedAtNanos;
 
-    LogStorage(long key, LogId id, HistoryRule rule, LogContext context) {
-        this.key = key;
+    LogStorage(String dataId, LogId id, HistoryRule rule, LogContext context) {
+        this.key = Keys.ofData(dataId);
         this.owner = EventLog.ownerOf(id);
         this.keys = new TopicKeys(id);
         this.scrubbedAtNanos = context.loop().nanoTime();
 
         this.rule = rule;
         this.context = context;
-        this.directory = context.directory().of(key);
+        this.directory = context.directory().of(dataId);
         this.orderClock = HybridLogicalClock.ofMicros(context.clock());
     }
 

@@ -366,9 +366,46 @@ class EventLogServiceTest {
         assertThat(readUntilGap(a, start)).containsExactly(1L, 2L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void returnsDetachedEventsFollowedByGap(boolean restarts) {
+        startCluster(1, 100, false);
+        publish(a, 1, 2);
+        await(a.read(start, 1, subscription("billing")));
+        a.service.detach(LOG);
+        a.clockOffset = Duration.ofDays(30);
+        cluster.advance(Duration.ofSeconds(20));
+
+        if (restarts) {
+            a.kill();
+            a.startWithoutLogs();
+        }
+        a.loadLogs();
+        cluster.advance(Duration.ofSeconds(20));
+
+        assertThat(readUntilGap(a, start)).containsExactly(1L, 2L);
+        assertThat(storedSubscriptions()).isOne();
+    }
+
+    @Test
+    void purgeHoldsForStoppedNode() {
+        startCluster(2, 100, false);
+        publish(a, 1, 2);
+        b.stop();
+
+        assertThat(await(a.service.purge(LOG.realm(), "exact", LOG.uri()))).isTrue();
+        publish(a, 3);
+        cluster.heal();
+
+        for (SimulatedNode node : cluster.nodes) {
+            assertThat(ids(read(node, ReadRequest.EARLIEST))).containsExactly(3L);
+            assertThat(readUntilGap(node, start)).isEmpty();
+        }
+    }
+
     /** Removes the rule from all nodes, and adds it on the first. */
     private void addRuleOnFirstNodeOnly() {
-        cluster.nodes.forEach(node -> node.service.delete(LOG));
+        cluster.nodes.forEach(node -> node.service.detach(LOG));
         cluster.advance(Duration.ofSeconds(1));
         a.service.open(LOG, cluster.rule);
     }

@@ -168,7 +168,15 @@ final class SimulatedCluster implements AutoCloseable {
                                             1_700_000_000, loop.nanoTime() + 1000 * clockReadings++)
                                     .plus(clockOffset);
             String bootId = isDiskFull ? "invalid/file" : "boot" + systemBoots;
-            service = new EventLogService(() -> settings, store, this, loop, clock, bootId);
+            service =
+                    new EventLogService(
+                            () -> settings,
+                            store,
+                            this,
+                            loop,
+                            clock,
+                            bootId,
+                            directory.resolve("catalog"));
             service.start();
         }
 
@@ -289,7 +297,8 @@ final class SimulatedCluster implements AutoCloseable {
 
         /** Returns the directories of the streams. */
         List<Path> streams() throws IOException {
-            return LogDirectory.list(new LogDirectory(directory).of(Keys.ofLog(log))).stream()
+            return LogDirectory.list(new LogDirectory(directory).of(Keys.hex(Keys.ofLog(log))))
+                    .stream()
                     .filter(Files::isDirectory)
                     .toList();
         }

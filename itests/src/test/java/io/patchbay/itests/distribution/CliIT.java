@@ -217,6 +217,20 @@ class CliIT {
         assertThat(listed).contains("\tworker\tann\tjob.\tprefix\t1\t");
         cli.run("history unsubscribe " + listed.split("\t")[0] + " -r jobs");
         assertThat(ann.expect(1, next).err()).contains("wamp.error.history_gap");
+
+        cli.run("history purge job. -m prefix -r jobs");
+        assertThat(cli.run("history list -r jobs")).startsWith("job.\tprefix\t0\t");
+        cli.run("publish job.d 1 -r jobs");
+        cli.run("realm update jobs --set 'history=[]'");
+        String detached =
+                eventually()
+                        .until(() -> cli.run("detached list"), it -> it.contains("\tjobs\t"))
+                        .lines()
+                        .filter(line -> line.contains("\tjobs\t"))
+                        .findAny()
+                        .orElseThrow();
+        cli.run("detached purge " + detached.split("\t")[0]);
+        assertThat(cli.run("detached list")).doesNotContain("\tjobs\t");
     }
 
     @Test

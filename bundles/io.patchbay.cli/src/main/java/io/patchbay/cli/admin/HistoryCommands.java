@@ -5,6 +5,7 @@ import static io.patchbay.cli.admin.AdminRequest.get;
 import static io.patchbay.cli.admin.AdminRequest.group;
 
 import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.Option;
 
 /** The commands for the event history and its durable subscriptions. */
 public final class HistoryCommands {
@@ -29,6 +30,19 @@ public final class HistoryCommands {
                                 "age_max_s",
                                 "durable=is_durable",
                                 "error"),
+                delete(
+                                "purge",
+                                "/realms/{realm}/history/{uri}",
+                                "Delete the events of a history rule on all nodes.")
+                        .example("com.example. --match prefix --realm shop")
+                        .query(
+                                "match",
+                                Option.of(
+                                        "-m --match",
+                                        "POLICY",
+                                        "The match policy of the rule. Default: exact."))
+                        .confirm("Delete all recorded events of {uri}?")
+                        .done("Purged the history of {uri}."),
                 get("subscriptions", SUBSCRIPTIONS, "List the durable subscriptions and their lag.")
                         .details(
                                 "The lag is the number of unacknowledged events of the rule, and the age of the oldest.")

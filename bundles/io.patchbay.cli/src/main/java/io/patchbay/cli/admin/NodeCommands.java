@@ -227,4 +227,24 @@ public final class NodeCommands {
                         .example("io.patchbay.bridge")
                         .done("Reset logger {logger}."));
     }
+
+    public static Command detached() {
+        return group(
+                "detached",
+                "Manage the logs and queues whose rule, mapping or realm is missing.",
+                get("list", "/detached_data", "List the detached data of the node.")
+                        .example("--watch")
+                        .columns(
+                                "id",
+                                "kinds",
+                                "realm",
+                                "owner",
+                                "bytes",
+                                "deadline",
+                                "purged=is_purged"),
+                delete("purge", "/detached_data/{id}", "Delete detached data on all nodes.")
+                        .example("bridge.orders")
+                        .confirm("Delete {id} on all nodes?")
+                        .done("Purged {id}."));
+    }
 }

@@ -109,7 +109,10 @@ public final class SecurityCommands {
                                 "Print the quotas of a realm and their usage on each node.")
                         .example("realm1")
                         .exchange(TrafficCommands::quotasOfAllNodes),
-                delete("delete", REALM, "Delete a realm and all its data.")
+                delete(
+                                "delete",
+                                REALM,
+                                "Delete a realm and its records, and detach its event history.")
                         .example("com.example.shop --force")
                         .query(
                                 "force",

@@ -74,7 +74,7 @@ public record Table(List<String> columns) {
         String path = pathOf(column);
         Object value = valueAt(item, path);
         if (value instanceof Number time
-                && path.matches("time|ts|last_used")
+                && path.matches("time|ts|last_used|deadline")
                 && time.longValue() > 0) {
             return Instant.ofEpochMilli(time.longValue())
                     .truncatedTo(ChronoUnit.SECONDS)

@@ -73,7 +73,7 @@ public final class EventHistory {
         logs = List.copyOf(byLog.keySet());
         // Only now, because readers expect an open log to have all later events.
         byLog.forEach(binding::open);
-        previous.stream().filter(log -> !byLog.containsKey(log)).forEach(binding::delete);
+        previous.stream().filter(log -> !byLog.containsKey(log)).forEach(binding::detach);
     }
 
     /** Returns the logs that record every topic that the pattern matches. */

@@ -32,7 +32,7 @@ public final class EventLogBinding {
     private final Function<String, @Nullable Format> formats;
     private final Map<LogId, HistoryRule> rules = new LinkedHashMap<>();
 
-    /** The logs whose rules were removed without a service. A new rule must not continue them. */
+    /** The logs whose rules were removed without a service. Their readers must get a gap. */
     private final Set<LogId> removed = new HashSet<>();
 
     /**
@@ -72,14 +72,14 @@ public final class EventLogBinding {
     }
 
     public synchronized void bind(EventLogs added) {
-        removed.forEach(added::delete);
+        removed.forEach(added::detach);
         removed.clear();
         rules.forEach(added::open);
         flushBacklog(added);
         losses.forEach(added::reportLoss);
         losses.clear();
         service = added;
-        deleteUnknownLogs();
+        detachUnknownLogs();
         if (bound != null) {
             bound.complete(null);
             bound = null;
@@ -92,13 +92,13 @@ public final class EventLogBinding {
         }
     }
 
-    /** Deletes the logs of the rules and realms that were removed while this node was stopped. */
+    /** Detaches the logs of the rules and realms that were removed while this node was stopped. */
     public synchronized void onRealmsLoaded() {
         areRealmsLoaded = true;
-        deleteUnknownLogs();
+        detachUnknownLogs();
     }
 
-    private void deleteUnknownLogs() {
+    private void detachUnknownLogs() {
         EventLogs current = service;
         if (current != null && areRealmsLoaded) {
             current.retainOnly(new HashSet<>(rules.keySet()));
@@ -112,14 +112,14 @@ public final class EventLogBinding {
         }
     }
 
-    synchronized void delete(LogId log) {
+    synchronized void detach(LogId log) {
         EventLogs current = service;
         rules.remove(log);
         losses.remove(log);
         if (current == null) {
             removed.add(log);
         } else {
-            current.delete(log);
+            current.detach(log);
         }
     }
 

@@ -69,7 +69,8 @@ public final class EventLogFixture implements AutoCloseable {
                             new Alone(name, Set.of(), Set.of(), Set.of()),
                             loop,
                             () -> clock.instant(),
-                            "boot");
+                            "boot",
+                            directory.resolve(name + ".catalog"));
             service.start();
             for (int i = 0; i < services.size(); i++) {
                 InMemoryChannel.open(

@@ -30,10 +30,10 @@ public interface EventLogs {
     /** Opens or creates a log, or changes its limits. */
     void open(LogId log, HistoryRule rule);
 
-    /** Deletes a log from this node. */
-    void delete(LogId log);
+    /** Closes a log and keeps its events. If it is opened again, readers get a gap after them. */
+    void detach(LogId log);
 
-    /** Deletes all other logs from this node, including those that were never opened. */
+    /** Detaches all other logs of this node, including those that were never opened. */
     void retainOnly(Set<LogId> logs);
 
     /**
