@@ -83,6 +83,7 @@ class DecodingRulesTest {
                 "AuditLogProcedures",
                 "BridgeSpecFile",
                 "BridgeSpecRepository",
+                "DataCatalog",
                 "DeployState",
                 "Feature",
                 "SourceLedger",

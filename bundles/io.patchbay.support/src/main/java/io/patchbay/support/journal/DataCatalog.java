@@ -567,7 +567,7 @@ public final class DataCatalog implements AutoCloseable {
                 throw new IOException("the checksum does not match");
             }
             for (String line : lines[1].lines().toList()) {
-                load(ConfigReader.of("", Json.readSmall(line.getBytes(StandardCharsets.UTF_8))));
+                load(ConfigReader.of("", Json.read(line.getBytes(StandardCharsets.UTF_8))));
             }
         } catch (IOException | InvalidJsonException | RuntimeException e) {
             LOG.warn(
