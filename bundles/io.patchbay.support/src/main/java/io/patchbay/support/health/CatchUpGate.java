@@ -23,6 +23,7 @@ public final class CatchUpGate {
 
     private final LongSupplier nanoClock;
     private volatile Optional<String> unmetCondition = Optional.empty();
+    private String progress = "";
     private boolean isWaiting;
     private long waitingSinceNanos;
 
@@ -68,8 +69,26 @@ public final class CatchUpGate {
             LOG.warn("Timed out catching up with {}; records or routes may be stale", names);
             unmetCondition = Optional.empty();
         } else {
-            unmetCondition = Optional.of("this node is catching up with " + names);
+            unmetCondition = Optional.of(withProgress("this node is catching up with " + names));
         }
+    }
+
+    /**
+     * Records how much has been copied. A change restarts the timeout, so that a long copy is not
+     * taken for a node that sends nothing.
+     *
+     * @param description text for an operator, or empty if nothing has been copied
+     */
+    public synchronized void setProgress(String description) {
+        if (!description.equals(progress)) {
+            progress = description;
+            isWaiting = false;
+        }
+    }
+
+    /** Appends the progress, if any, to a text for an operator. */
+    public synchronized String withProgress(String text) {
+        return progress.isEmpty() ? text : text + " (" + progress + ")";
     }
 
     public boolean isOpen() {

@@ -57,4 +57,18 @@ class CatchUpGateTest {
 
         assertThat(gate.isOpen()).isFalse();
     }
+
+    @Test
+    void waitsBeyondTimeoutWhileCopyAdvances() {
+        for (String progress : List.of("1 copied", "2 copied")) {
+            gate.setProgress(progress);
+            gate.update(PEERS, "a"::equals, 0);
+            passTimeout();
+        }
+        assertThat(gate.unmetCondition()).contains("this node is catching up with b (2 copied)");
+
+        gate.setProgress("2 copied");
+        gate.update(PEERS, "a"::equals, 0);
+        assertThat(gate.isOpen()).isTrue();
+    }
 }
