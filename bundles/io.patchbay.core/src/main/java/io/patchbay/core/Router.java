@@ -253,7 +253,7 @@ public final class Router {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void addCluster(Cluster cluster) {
         peerNodes.setLocalNodeName(cluster.self().name());
-        handshakeService.gate().bind(cluster, this::isSynced, localLoop);
+        handshakeService.gate().bind(cluster, this::isSynced, peerNodes::progress, localLoop);
         handshakeService.gate().update();
         // A new cluster bundle is isolated until it has reconnected, which must not end sessions.
         var isRejoining = new AtomicBoolean(cluster.isIsolated());

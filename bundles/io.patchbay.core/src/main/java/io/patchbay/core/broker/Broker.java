@@ -50,6 +50,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -706,8 +707,10 @@ public final class Broker {
     }
 
     private Stream<RetainedEvent> current(Uri topic, long now) {
+        long soon = now + TimeUnit.SECONDS.toNanos(1); // the shortest time to live that can be sent
+
         return retained.all(topic).stream()
-                .map(event -> event.isExpired(now) ? event.toTombstone() : event);
+                .map(event -> event.isExpired(soon) ? event.toTombstone() : event);
     }
 
     /** Returns whether an event or tombstone of another node is worth fetching. Thread-safe. */

@@ -91,7 +91,8 @@ record RetainedEvent(
     }
 
     /**
-     * Returns the message that transfers this event to a newly connected node.
+     * Returns the message that transfers this event to another node. An expiring event must have a
+     * second left.
      *
      * @param now the event-loop time in nanoseconds
      */
@@ -103,7 +104,8 @@ record RetainedEvent(
         if (isTombstone()) {
             options.put(PublishOptions.RETAINED_CLEAR, true);
         } else if (mode == RetainMode.EXPIRING) {
-            options.put(PublishOptions.RETAINED_TTL, remainingSeconds(now));
+            // Rounded down, or nodes could keep an expired event alive by copying it in turn.
+            options.put(PublishOptions.RETAINED_TTL, Duration.ofNanos(deadline - now).toSeconds());
         }
         if (!details.isEmpty()) {
             options.put(PublishOptions.DETAILS, details.asMap());

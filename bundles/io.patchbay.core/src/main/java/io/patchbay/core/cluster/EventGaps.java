@@ -61,7 +61,6 @@ final class EventGaps {
         if (!peer.isReachable() || !channel.advertiser.isSynced()) {
             return;
         }
-        channel.retainedEvents.announceDrops();
         long total = 0;
         for (Realm realm : channel.protocol.realms.all()) {
             Long missed = realm.broker().missedEvents().take(peer.node().name());

@@ -87,7 +87,8 @@ final class FrameType {
     static final int ROUTE_ACK = 17;
 
     /**
-     * The digest of a realm's retained events. Precedes the {@link #SYNC_COMPLETE} of a snapshot.
+     * The digest of a realm's retained events. Precedes the {@link #SYNC_COMPLETE} of a snapshot,
+     * and is repeated periodically.
      */
     static final int RETAINED_DIGEST = 18;
 

@@ -144,6 +144,7 @@ final class PeerChannel implements ResumableChannelHandler {
         peerNode.onChannelReady(this);
         if (index == 0) {
             antiEntropy.start();
+            retainedEvents.start();
         }
     }
 
@@ -282,7 +283,7 @@ final class PeerChannel implements ResumableChannelHandler {
         antiEntropy.stop();
         peerNode.close();
         advertiser.acknowledgements.onUnresponsive();
-        retainedEvents.onUnresponsive();
+        retainedEvents.stop();
         if (index == 0) {
             recovery.onChannelClosed();
             gaps.onChannelClosed();

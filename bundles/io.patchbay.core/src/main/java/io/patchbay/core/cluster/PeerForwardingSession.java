@@ -2,7 +2,6 @@ package io.patchbay.core.cluster;
 
 import static io.patchbay.core.meta.SurrogateSession.NODE_IDENTITY;
 
-import io.patchbay.core.broker.Broker;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
@@ -106,12 +105,8 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
         }
     }
 
-    /** Counts a lost event, and has the peer repair it if it is retained. Thread-safe. */
+    /** Counts a lost event. Thread-safe. */
     private void drop(Publish event) {
-        PeerChannel control = channel.peerNode.channel(0);
-        if (control != null && Broker.toRetainOnly(event) != null) {
-            control.retainedEvents.onDropped(realm);
-        }
         channel.peerNode.onEventDropped(channel.counters(), realm);
         realm.policy().monitor().onDropped();
         RequestTrace.ofForwarded(realm.policy(), event)

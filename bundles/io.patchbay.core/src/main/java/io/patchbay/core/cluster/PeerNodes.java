@@ -11,6 +11,7 @@ import io.patchbay.spi.cluster.Node;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -25,6 +27,11 @@ import java.util.stream.IntStream;
 public final class PeerNodes implements ClusterPeerView {
     /** Bounds the memory for nodes that never return. */
     private static final int MAX_CUT_OFF_NODES = 1_000;
+
+    private static final int PEERS_PER_PERIOD = 10;
+
+    /** Excludes the periodic comparisons, which never end. */
+    final LongAdder comparedRetainedEvents = new LongAdder();
 
     final PeerOutages outages = new PeerOutages(this::closeLog);
 
@@ -78,6 +85,17 @@ public final class PeerNodes implements ClusterPeerView {
         return peers.size();
     }
 
+    /** Lengthens a period for many peers, so that the idle traffic of a node does not grow. */
+    synchronized Duration scalePeriod(Duration period) {
+        return period.multipliedBy(Math.max(1, Math.ceilDiv(peers.size(), PEERS_PER_PERIOD)));
+    }
+
+    /** Describes how far this node has caught up. Empty before the first retained event. */
+    public String progress() {
+        long count = comparedRetainedEvents.sum();
+        return count == 0 ? "" : count + " retained events compared";
+    }
+
     /** Returns whether the node accepts calls, and its routes and retained events have arrived. */
     public synchronized boolean isSynced(Node node) {
         return IntStream.range(0, peers.size())
@@ -94,10 +112,6 @@ public final class PeerNodes implements ClusterPeerView {
         drop(peer);
         if (peer.wasCutOff()) {
             rememberCutOff(peer.node());
-            // Its last retained events may have reached only some of the other nodes.
-            for (RouteAdvertiser advertiser : advertisers) {
-                realms.get().all().forEach(advertiser::scheduleRetainedDigest);
-            }
         }
         if (peer.wasReady()) {
             realms.get()

@@ -1,24 +1,26 @@
 package io.patchbay.core.cluster;
 
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.broker.RetainedVersion;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Exchanges the retained events that this node and one peer have missed while they were not
- * connected, that an overloaded channel has dropped, or that a failed node has sent to only one of
- * them. Confined to the control channel's event loop unless noted otherwise.
+ * Compares the retained events of this node and one peer, when they connect and periodically, and
+ * fetches those that are missing. Confined to the control channel's event loop unless noted
+ * otherwise.
  *
  * <p>Each node announces a digest per realm. If it differs, the other node pages through the
  * versions of the events and fetches those that it lacks. It does so with one peer at a time, so
@@ -31,27 +33,88 @@ final class RetainedEventExchange {
 
     private static final int VERSION_BYTES = 24;
 
+    static final Duration PERIOD = Duration.ofSeconds(5);
+
+    /** Any remaining realms are announced in later rounds. */
+    private static final int REALMS_PER_ROUND = 1_000;
+
+    /** Bounds the average cost of a busy realm, whose digests differ by the events in flight. */
+    private static final int VERSIONS_PER_ROUND = 20_000;
+
+    /** The pause for digests that a fetch has left different, for example because of a limit. */
+    private static final int UNCHANGED_ROUNDS = 60;
+
     private final PeerChannel channel;
 
-    /** This node's unfinished fetches. Completing a future gives the next peer its turn. */
-    private final Map<Uri, CompletableFuture<Void>> fetches = new ConcurrentHashMap<>();
+    /** This node's unfinished fetches. */
+    private final Map<Uri, Fetch> fetches = new ConcurrentHashMap<>();
 
-    /** The digests that arrived during a fetch, which may have passed the changed topics. */
-    private final Map<Uri, Long> deferredDigests = new HashMap<>();
-
-    /** The realms with a retained event that was not sent to the peer. Any thread adds to them. */
-    private final Set<Realm> realmsWithDrops = ConcurrentHashMap.newKeySet();
+    /** The latest finished fetch of each realm, for as long as it can postpone the next. */
+    private final Map<Uri, Fetch> finished = new HashMap<>();
 
     /** The topics that have yet to be offered to the peer. */
     private final Map<Uri, Iterator<Uri>> offers = new HashMap<>();
+
+    private Iterator<Realm> realms = Collections.emptyIterator();
+    private EventLoopExecutor.@Nullable Timer timer;
+
+    private static final class Fetch {
+        /** Completing it gives the next peer its turn. */
+        final CompletableFuture<Void> turn = new CompletableFuture<>();
+
+        final long peerDigest;
+
+        /** Whether a node that is catching up must wait for this fetch. */
+        volatile boolean isInitial;
+
+        long versions;
+        long resultingDigest;
+
+        /** Counts down after the fetch, to zero when its cost is paid and then further. */
+        long pauseRounds;
+
+        Fetch(long peerDigest) {
+            this.peerDigest = peerDigest;
+        }
+
+        boolean postpones(long peer, long local) {
+            return pauseRounds > 0 || (peer == peerDigest && local == resultingDigest);
+        }
+    }
 
     RetainedEventExchange(PeerChannel channel) {
         this.channel = channel;
     }
 
-    /** Returns whether this node has fetched everything that the peer announced. Thread-safe. */
+    void start() {
+        timer =
+                channel.loop()
+                        .schedule(this::runRound, channel.protocol.peerNodes.scalePeriod(PERIOD));
+    }
+
+    void stop() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        onUnresponsive();
+    }
+
+    private void runRound() {
+        finished.values().removeIf(fetch -> --fetch.pauseRounds < -UNCHANGED_ROUNDS);
+        if (!realms.hasNext()) {
+            realms = channel.protocol.realms.all().iterator();
+        }
+        if (!channel.isSuspended() && !channel.flow.isCongested()) {
+            for (int i = 0; i < REALMS_PER_ROUND && realms.hasNext(); i++) {
+                announce(realms.next());
+            }
+        }
+        start();
+    }
+
+    /** Returns whether this node has what the peer announced with its routes. Thread-safe. */
     boolean isSynced() {
-        return fetches.isEmpty();
+        return fetches.values().stream().noneMatch(fetch -> fetch.isInitial);
     }
 
     /** Sends the digest of a realm, unless it has no retained events. */
@@ -62,28 +125,23 @@ final class RetainedEventExchange {
         }
     }
 
-    /** Records that a retained event was not sent to the peer. Thread-safe. */
-    void onDropped(Realm realm) {
-        realmsWithDrops.add(realm);
-    }
-
-    /** Lets the peer fetch the retained events that were dropped. */
-    void announceDrops() {
-        for (Realm realm : realmsWithDrops) {
-            realmsWithDrops.remove(realm);
-            announce(realm);
-        }
-    }
-
     void onDigest(Realm realm, long digest) {
         Uri name = realm.clusterName();
-        if (fetches.containsKey(name)) {
-            deferredDigests.put(name, digest);
-        } else if (digest != realm.broker().retainedDigest()) {
-            var turn = new CompletableFuture<Void>();
-            fetches.put(name, turn);
+        long local = realm.broker().retainedDigest();
+        boolean isInitial = !channel.advertiser.isSynced();
+        Fetch previous = finished.get(name);
+        if (digest == local
+                || (!isInitial && previous != null && previous.postpones(digest, local))) {
+            return;
+        }
+        boolean isRunning = fetches.containsKey(name);
+        Fetch fetch = fetches.computeIfAbsent(name, key -> new Fetch(digest));
+        if (isInitial) {
+            fetch.isInitial = true;
+        }
+        if (!isRunning) {
             channel.protocol.afterEarlierFetches(
-                    name, turn, () -> channel.loop().execute(() -> startFetch(name, digest)));
+                    name, fetch.turn, () -> channel.loop().execute(() -> startFetch(name, digest)));
         }
     }
 
@@ -103,6 +161,13 @@ final class RetainedEventExchange {
             endFetch(name);
             return;
         }
+        Fetch fetch = fetches.get(name);
+        if (fetch != null) {
+            fetch.versions += page.size();
+            if (fetch.isInitial) {
+                channel.protocol.peerNodes.comparedRetainedEvents.add(page.size());
+            }
+        }
         List<Uri> topics =
                 page.stream()
                         .filter(version -> realm != null && realm.broker().lacksRetained(version))
@@ -113,20 +178,22 @@ final class RetainedEventExchange {
     }
 
     private void endFetch(Uri name) {
-        CompletableFuture<Void> turn = fetches.remove(name);
-        if (turn != null) {
-            turn.complete(null);
+        Fetch fetch = fetches.remove(name);
+        if (fetch == null) {
+            return;
         }
-        Long digest = deferredDigests.remove(name);
+        fetch.turn.complete(null);
         Realm realm = channel.protocol.realm(name);
-        if (digest != null && realm != null) {
-            onDigest(realm, digest);
+        if (realm != null) {
+            fetch.resultingDigest = realm.broker().retainedDigest();
+            fetch.pauseRounds = fetch.versions / VERSIONS_PER_ROUND;
+            finished.put(name, fetch);
         }
     }
 
     /** Lets the other peers go ahead. The fetches continue if the channel resumes. */
     void onUnresponsive() {
-        fetches.values().forEach(turn -> turn.complete(null));
+        fetches.values().forEach(fetch -> fetch.turn.complete(null));
     }
 
     /** Sends the requested events, followed by the next page of versions. */

@@ -20,9 +20,6 @@ import java.util.Iterator;
 final class RouteAntiEntropy {
     private static final Duration PERIOD = Duration.ofSeconds(30);
 
-    /** With more peers the period grows, so that the idle traffic of a node does not. */
-    private static final int PEERS_PER_PERIOD = 10;
-
     /** Any remaining realms are compared in later rounds. */
     private static final int REALMS_PER_ROUND = 100;
 
@@ -37,9 +34,10 @@ final class RouteAntiEntropy {
     }
 
     void start() {
-        int factor =
-                Math.max(1, Math.ceilDiv(channel.protocol.peerNodes.count(), PEERS_PER_PERIOD));
-        timer = channel.loop().schedule(this::sendDigests, PERIOD.multipliedBy(factor));
+        timer =
+                channel.loop()
+                        .schedule(
+                                this::sendDigests, channel.protocol.peerNodes.scalePeriod(PERIOD));
     }
 
     void stop() {

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Decides whether this node serves clients: only while it is not isolated, and has received the
@@ -30,7 +31,11 @@ public final class ServingGate {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
     /** The cluster service, and what is needed to catch up with its nodes. */
-    private record Binding(Cluster cluster, Predicate<Node> isSynced, EventLoopExecutor loop) {}
+    private record Binding(
+            Cluster cluster,
+            Predicate<Node> isSynced,
+            Supplier<String> progress,
+            EventLoopExecutor loop) {}
 
     private final RealmRegistry realms;
     private volatile CatchUpGate catchUp = new CatchUpGate(System::nanoTime);
@@ -49,11 +54,15 @@ public final class ServingGate {
      * Closes the gate until this node has caught up with the nodes of a new cluster service.
      *
      * @param isSynced whether the records and routes of a node have been received
+     * @param progress see {@link CatchUpGate#setProgress}
      * @param loop runs the checks while the gate is closed
      */
     public synchronized void bind(
-            Cluster cluster, Predicate<Node> isSynced, EventLoopExecutor loop) {
-        binding = new Binding(cluster, isSynced, loop);
+            Cluster cluster,
+            Predicate<Node> isSynced,
+            Supplier<String> progress,
+            EventLoopExecutor loop) {
+        binding = new Binding(cluster, isSynced, progress, loop);
         catchUp.close(DISCOVERING);
     }
 
@@ -105,6 +114,7 @@ public final class ServingGate {
             // The routes of a realm are requested only when it opens.
             catchUp.close("this node has not loaded its realms yet");
         } else {
+            catchUp.setProgress(bound.progress().get());
             catchUp.update(
                     peers.keySet(),
                     name -> bound.isSynced().test(peers.get(name)),

@@ -127,6 +127,7 @@ class CausalOrderTest {
 
         channels.forEach(channel -> channel.other().setSuspended(true));
         nodes.isolate(0);
+        nodes.get(1).advance(RetainedEventExchange.PERIOD);
 
         assertRetainedEverywhere("closed");
     }

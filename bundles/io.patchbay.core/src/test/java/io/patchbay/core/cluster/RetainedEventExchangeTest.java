@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.patchbay.core.broker.RetainedVersion;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +63,11 @@ class RetainedEventExchangeTest {
         return nodes.get(0).realm().broker().retainedCount();
     }
 
+    private void passRound() {
+        nodes.get(0).advance(RetainedEventExchange.PERIOD);
+        nodes.settle();
+    }
+
     private void step() {
         boolean hasProgressed = false;
         for (int i = 0; i < 9; i++) {
@@ -78,6 +85,7 @@ class RetainedEventExchangeTest {
         }
 
         assertThat(fetched()).isEqualTo(EVENTS);
+        assertThat(nodes.get(0).peerNodes().progress()).startsWith(EVENTS + " retained");
         nodes.settle();
         assertThat(countEvents(frames)).isEqualTo(EVENTS);
     }
@@ -133,6 +141,7 @@ class RetainedEventExchangeTest {
 
         control.unfreeze();
         nodes.settle();
+        passRound();
 
         assertThat(nodes.get(0).realm().broker().retainedDigest())
                 .isEqualTo(nodes.get(1).realm().broker().retainedDigest());
@@ -154,5 +163,50 @@ class RetainedEventExchangeTest {
         first.setSuspended(false);
         nodes.settle();
         assertThat(nodes.get(0).peerNodes().isSynced(new Node("n2", 1))).isTrue();
+    }
+
+    @Test
+    void repairsLossThatNoNodeHasNoticed() {
+        startJoin();
+        nodes.settle();
+        nodes.get(0).realm().broker().clearRetained();
+
+        passRound();
+
+        assertThat(fetched()).isEqualTo(EVENTS);
+    }
+
+    @Test
+    void doesNotListUnchangedEventsAgain() {
+        startJoin();
+        nodes.settle();
+        // An expired event is copied as a tombstone, so the digests stay different.
+        Dict options = Dict.of("retain", true).with("_retained_ttl", 1L);
+        nodes.client(1).publish(TOPIC, options, Payload.of("brief"));
+        nodes.settle();
+        nodes.get(0).realm().broker().clearRetained();
+        passRound();
+        passRound();
+
+        List<byte[]> frames = nodes.recordFrames();
+        passRound();
+
+        assertThat(frames).isNotEmpty().allMatch(frame -> frame[0] == FrameType.RETAINED_DIGEST);
+    }
+
+    @Test
+    void copyDoesNotOutliveExpiringEvent() {
+        Dict options = Dict.of("retain", true).with("_retained_ttl", 5L);
+        nodes.client(1).publish(TOPIC, options, Payload.of("brief"));
+        nodes.settle();
+        startJoin();
+        nodes.settle();
+
+        passRound();
+
+        long now = nodes.get(0).loop(0).nanoTime();
+        assertThat(nodes.get(0).realm().broker().retainedVersions(Uri.of(TOPIC), now))
+                .singleElement()
+                .matches(RetainedVersion::isTombstone);
     }
 }
