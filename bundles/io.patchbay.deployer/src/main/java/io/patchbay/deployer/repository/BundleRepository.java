@@ -161,7 +161,11 @@ public final class BundleRepository {
 
     private @Nullable BundleJar retained(@Nullable String checksum, String file) {
         try {
-            return checksum == null ? null : BundleJar.read(copyOf(checksum), file, 0);
+            BundleJar jar = checksum == null ? null : BundleJar.read(copyOf(checksum), file, 0);
+            if (jar != null && !jar.checksum().equals(checksum)) {
+                throw new InvalidBundleException("it does not match its checksum");
+            }
+            return jar;
         } catch (InvalidBundleException e) {
             LOG.warn("The retained copy of {} is unusable: {}", file, e.getMessage());
             return null;

@@ -294,4 +294,15 @@ class BundleRepositoryTest {
         scan();
         assertThat(repository.selected()).isEmpty();
     }
+
+    @Test
+    void doesNotFallBackToCorruptCopy() throws Exception {
+        run("a.jar", "1");
+        Files.write(running.path(), jar("1"));
+        write("a.jar", GARBAGE);
+
+        restart();
+
+        assertThat(repository.selected()).isEmpty();
+    }
 }
