@@ -13,6 +13,8 @@ import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.journal.DamageReports;
+import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -43,6 +46,9 @@ import java.util.stream.Collectors;
  * The local store. Reads are served from memory, and a single writer thread persists changes with
  * group commit. After an I/O failure, commits fail until the database has been opened again and
  * agrees with the records in memory.
+ *
+ * <p>A store with {@link #damage} leaves its files alone until it is repaired, so that a restart
+ * finds the same damage and an operator can still salvage them.
  */
 final class DurableStore implements LocalStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
@@ -61,54 +67,94 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private final BackupRunner backups = new BackupRunner(counters);
     private final Thread thread = new Thread(this::run, "patchbay-store");
 
-    private Database database;
+    /** Absent until damaged files have been replaced. */
+    private @Nullable Database database;
+
+    private volatile Optional<String> damage = Optional.empty();
     private volatile StoreSettings settings;
-    private volatile String incarnation;
+    private volatile String incarnation = Database.newIncarnation();
     private volatile long fileBytes;
     private volatile @Nullable Throwable failure;
     private long recoveryDelayMillis;
     private long nextRecoveryNanos;
 
-    private DurableStore(StoreSettings settings, StoreDirectory directory, Database database)
-            throws IOException {
+    private DurableStore(StoreSettings settings, StoreDirectory directory) {
         this.settings = settings;
         this.directory = directory;
-        this.database = database;
         this.queue = new WriteQueue(settings.writeQueueLimit());
-        this.incarnation = database.load(this::load);
-        if (database.hasDamagedIndex()) {
-            replaceDatabase();
-        }
-        this.fileBytes = this.database.fileBytes();
         this.disk = Disk.open(settings.directory());
     }
 
-    /**
-     * Opens the store and blocks until all records are loaded.
-     *
-     * @throws CorruptStoreException if the corruption goes beyond individual values
-     */
+    /** Opens the store, which may have {@link #damage}, and blocks until all records are loaded. */
     static DurableStore open(StoreSettings settings) throws IOException {
-        var directory = StoreDirectory.acquire(settings.directory());
+        var store = new DurableStore(settings, StoreDirectory.acquire(settings.directory()));
         try {
-            return start(settings, directory, directory.open());
+            store.loadDatabase();
+            store.thread.start();
+            return store;
         } catch (IOException | RuntimeException | Error e) {
-            directory.close();
+            store.closeFiles();
             throw e;
         }
     }
 
-    private static DurableStore start(
-            StoreSettings settings, StoreDirectory directory, Database database)
-            throws IOException {
+    private void loadDatabase() throws IOException {
+        boolean isConsistent = false;
         try {
-            var store = new DurableStore(settings, directory, database);
-            store.thread.start();
-            return store;
-        } catch (IOException | RuntimeException | Error e) {
-            database.close();
-            throw e;
+            database = directory.open();
+            String stored = database().load(this::load);
+            isConsistent = true;
+            directory.verifyCommits(database());
+            incarnation = stored;
+        } catch (CorruptStoreException e) {
+            // An earlier state may have changes that no other node has received. A part of one is
+            // dropped, because its missing records would look like deletions.
+            if (!isConsistent) {
+                maps.clear();
+            }
+            closeDatabase();
+            database = null;
+            String message = String.valueOf(e.getMessage());
+            damage = Optional.of(message);
+            DamageReports.report(
+                    new DataOwner(DataOwner.Kind.STORE, "", "records"),
+                    settings.directory(),
+                    0,
+                    message);
+            return;
         }
+        if (database().hasDamagedIndex()) {
+            replaceDatabase();
+        }
+        fileBytes = database().fileBytes();
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return damage;
+    }
+
+    @Override
+    public CompletionStage<Void> completeRepair() {
+        var task = new ExclusiveTask<>(this::replaceDamagedFiles, new CompletableFuture<>());
+        if (!queue.offer(task)) {
+            task.reject(stoppedException());
+        }
+        return task.done().thenAccept(wasDamaged -> {});
+    }
+
+    private boolean replaceDamagedFiles() {
+        if (damage.isEmpty()) {
+            return false;
+        }
+        try {
+            replaceDatabase();
+        } catch (IOException e) {
+            onDiskFailure(e);
+        }
+        damage = Optional.empty();
+        DamageReports.resolve(settings.directory());
+        return true;
     }
 
     /** Loads a record. A corrupt one stays in the database until it is overwritten or removed. */
@@ -243,9 +289,15 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private void closeFiles() {
         try (disk;
                 directory) {
-            database.close();
+            closeDatabase();
         } catch (IOException e) {
             LOG.warn("Failed to close the store; its log is applied when it is opened again", e);
+        }
+    }
+
+    private void closeDatabase() throws IOException {
+        if (database != null) {
+            database.close();
         }
     }
 
@@ -272,7 +324,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     private void write(List<PendingCommit> commits) {
-        if (failure == null) {
+        if (failure == null && damage.isEmpty()) {
             var changes = new LinkedHashMap<String, byte @Nullable []>();
             commits.forEach(commit -> changes.putAll(commit.contents()));
             try {
@@ -299,11 +351,11 @@ final class DurableStore implements LocalStore, AutoCloseable {
         long start = System.nanoTime();
         Disk.Lease operation = disk.beginOperation();
         try (operation) {
-            database.commit(changes, nextIncarnation);
+            directory.commit(database(), changes, nextIncarnation);
         }
         counters.syncs.increment();
         counters.syncNanos.add(System.nanoTime() - start);
-        fileBytes = database.fileBytes();
+        fileBytes = database().fileBytes();
     }
 
     private void setFailure(Throwable cause) {
@@ -348,7 +400,11 @@ final class DurableStore implements LocalStore, AutoCloseable {
      * lacks the retained ones. If its files were damaged, it also lacks acknowledged commits.
      */
     private void repairDatabase() throws IOException {
-        database.close();
+        if (database == null) {
+            replaceDatabase();
+            return;
+        }
+        closeDatabase();
         try {
             database = directory.reopen();
             Map<String, byte @Nullable []> differences = differencesToDatabase();
@@ -364,15 +420,16 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     private void replaceDatabase() throws IOException {
         LOG.warn("The store's database is corrupt; replacing it with the records in memory");
-        database.close();
+        closeDatabase();
         directory.replace(contentsInMemory(), incarnation);
-        database = directory.reopen();
+        database = directory.open();
         database.load(record -> {});
+        fileBytes = database.fileBytes();
     }
 
     private Map<String, byte @Nullable []> differencesToDatabase() throws IOException {
         Map<String, byte @Nullable []> changes = contentsInMemory();
-        database.load(stored -> subtract(changes, stored.name(), stored.content()));
+        database().load(stored -> subtract(changes, stored.name(), stored.content()));
         return changes;
     }
 
@@ -522,7 +579,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     /** Returns the current connection, through which tests make commits fail. */
     Database database() {
-        return database;
+        return Objects.requireNonNull(database);
     }
 
     long fileBytes() {

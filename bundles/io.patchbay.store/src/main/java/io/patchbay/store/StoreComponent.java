@@ -4,7 +4,6 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.spi.store.LocalStore;
-import io.patchbay.store.file.CorruptStoreException;
 import io.patchbay.support.reload.LiveSettings;
 
 import org.jspecify.annotations.Nullable;
@@ -18,14 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * The Declarative Services component of the store. Loads the store on a separate thread and then
- * registers the {@link LocalStore} service, unless the store is corrupt or locked.
+ * registers the {@link LocalStore} service, unless the store is inaccessible or locked.
  */
 @Component(
         name = StoreComponent.PID,
@@ -81,9 +79,6 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
             store = opened;
             notReadyReason = null;
             registration = bundle.registerService(LocalStore.class, opened, new Hashtable<>());
-        } catch (CorruptStoreException e) {
-            Path path = newSettings.directory();
-            onOpenFailed("the store in " + path + " is corrupt; see the log for details", e);
         } catch (IOException | RuntimeException e) {
             onOpenFailed("the store cannot be opened: " + e.getMessage(), e);
         }
@@ -99,7 +94,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     public Optional<String> unmetCondition() {
         DurableStore opened = store;
         if (opened != null) {
-            return opened.failure().map(Throwable::getMessage);
+            return opened.damage().or(() -> opened.failure().map(Throwable::getMessage));
         }
         return Optional.ofNullable(notReadyReason).or(settings::error);
     }

@@ -28,7 +28,7 @@ public final class StoreTool {
             Usage: patchbay store COMMAND
 
               check FOLDER                         open the store as the router would and verify its integrity
-              salvage FOLDER                       copy the readable records to a new file; the old one is kept
+              salvage FOLDER                       accept a loss and keep the readable records; the old file is kept
               restore FOLDER BACKUP [KEYFILE]      replace all records with those of a backup; the old file is kept
 
             Exit code 0: success, 1: failure, 2: invalid arguments, 3: the store is corrupt
@@ -78,6 +78,7 @@ public final class StoreTool {
         try (StoreDirectory directory = acquireExisting(path);
                 Database database = directory.open()) {
             database.load(records::add);
+            directory.verifyCommits(database);
             if (database.hasDamagedIndex()) {
                 out.println("the index is damaged; the router rebuilds it when it starts");
             }
@@ -96,10 +97,9 @@ public final class StoreTool {
             int corrupt = reportCorrupt(records);
             records.replaceAll(record -> record.isIntact() ? record : record.quarantined());
             problems.forEach(out::println);
-            if (records.isEmpty() && !problems.isEmpty()) {
-                err.println(
-                        "no records are readable, and the store was left unchanged; restore a backup");
-                return 3;
+            if (records.isEmpty()) {
+                out.println(
+                        "no records are readable; the router starts as a new one unless you restore a backup");
             }
             Path file = directory.replace(contentsOf(records));
             out.printf(

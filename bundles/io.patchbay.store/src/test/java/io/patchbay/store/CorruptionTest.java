@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;
-import io.patchbay.store.file.CorruptStoreException;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,15 +34,17 @@ class CorruptionTest {
     private static final int COMMITS = 40;
     private static final int PAGE = 4096;
 
-    @TempDir Path directory;
+    private Path directory;
 
     private final Map<String, String> written = new HashMap<>();
     private final Random random = new Random(1);
     private byte[] original = new byte[0];
+    private byte[] originalMark = new byte[0];
     private Path file = Path.of("");
 
     @BeforeEach
-    void writeStore() throws IOException {
+    void writeStore(@TempDir Path base) throws IOException {
+        directory = Files.createDirectory(base.resolve("store"));
         try (var store = open()) {
             for (int round = 0; round < COMMITS; round++) {
                 var changes = new ArrayList<Change>();
@@ -57,6 +58,7 @@ class CorruptionTest {
         }
         file = directory.resolve("store.db");
         original = Files.readAllBytes(file);
+        originalMark = Files.readAllBytes(directory.resolve("committed"));
     }
 
     @Test
@@ -260,15 +262,15 @@ class CorruptionTest {
     }
 
     @Test
-    void failsToSalvageUnreadableFile() throws IOException {
+    void salvagesUnreadableFileAsEmptyStore() throws IOException {
         replaceDataFile(new byte[original.length]);
         var out = new ByteArrayOutputStream();
         var tool = new StoreTool(new PrintStream(out), new PrintStream(out));
 
-        assertThat(tool.run(List.of("salvage", directory.toString()))).isEqualTo(3);
+        assertThat(tool.run(List.of("salvage", directory.toString()))).isZero();
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("restore a backup");
-        assertThat(openError()).contains("cannot be read");
+        assertThat(openError()).isEqualTo("opened with 0");
     }
 
     /** Zeroes the first page that has values, so that other records follow the damage. */
@@ -285,6 +287,11 @@ class CorruptionTest {
     private void assertNoSilentCorruption(byte[] corrupt) throws IOException {
         replaceDataFile(corrupt);
         try (var store = open()) {
+            if (store.damage().isPresent()) {
+                assertThat(file).hasBinaryContent(corrupt);
+                assertThat(store.map("m").size()).isIn(0, written.size());
+                return;
+            }
             for (var entry : written.entrySet()) {
                 String read = readValue(store, entry.getKey());
                 if (!read.equals(entry.getValue())) {
@@ -292,8 +299,6 @@ class CorruptionTest {
                     assertThat(store.corruptCount()).isPositive();
                 }
             }
-        } catch (CorruptStoreException failure) {
-            assertThat(file).hasBinaryContent(corrupt);
         }
     }
 
@@ -305,6 +310,7 @@ class CorruptionTest {
             }
         }
         Files.write(file, corrupt);
+        Files.write(directory.resolveSibling("store.committed"), originalMark);
     }
 
     private void flipBit(int position) throws IOException {
@@ -325,9 +331,7 @@ class CorruptionTest {
 
     private String openError() throws IOException {
         try (var store = open()) {
-            return "opened with " + store.recordCount();
-        } catch (CorruptStoreException failure) {
-            return String.valueOf(failure.getMessage());
+            return store.damage().orElse("opened with " + store.recordCount());
         }
     }
 

@@ -25,9 +25,8 @@ class DurableStoreTest extends StoreContract {
 
     /** Simulates a listener whose bundle was replaced. */
     @Test
-    void staysWritableWhenListenerThrowsLinkageError(@TempDir Path storeDirectory)
-            throws Exception {
-        try (var store = DurableStore.open(settings(storeDirectory))) {
+    void staysWritableWhenListenerThrowsLinkageError(@TempDir Path base) throws Exception {
+        try (var store = DurableStore.open(settings(base.resolve("store")))) {
             store.listen(
                     changes -> {
                         throw new NoClassDefFoundError("on purpose");

@@ -74,6 +74,7 @@ class FailingDiskTest {
         repairDisk();
 
         try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
+            assertThat(reopened.damage()).isEmpty();
             assertThat(reopened.map("m").get("kept")).isPresent();
             put(reopened, "next").toCompletableFuture().join();
             assertThat(reopened.map("m").get("next")).isPresent();
@@ -98,6 +99,7 @@ class FailingDiskTest {
         store.close();
 
         try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
+            assertThat(reopened.damage()).isEmpty();
             var keys = new ArrayList<String>();
             reopened.map("m").forEach("", (key, value) -> keys.add(key));
             assertThat(keys).containsExactly("next", "remote");
@@ -128,6 +130,7 @@ class FailingDiskTest {
         store.close();
 
         try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
+            assertThat(reopened.damage()).isEmpty();
             var keys = new ArrayList<String>();
             reopened.map("m").forEach("", (key, value) -> keys.add(key));
             assertThat(keys).containsExactly("kept", "next");

@@ -2,6 +2,7 @@ package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +27,12 @@ import java.util.concurrent.TimeUnit;
 class KillTest {
     private static final int ROUNDS = Integer.getInteger("kill.rounds", 4);
 
-    @TempDir Path directory;
+    private Path directory;
+
+    @BeforeEach
+    void createDirectory(@TempDir Path base) throws IOException {
+        directory = Files.createDirectory(base.resolve("store"));
+    }
 
     @Test
     void preservesAcknowledgedWritesWhenKilled() throws Exception {
@@ -79,6 +85,7 @@ class KillTest {
         Map<String, Long> acknowledged = new HashMap<>();
         read(journal, submitted, acknowledged);
         try (var opened = DurableStore.open(DurableStoreTest.settings(store))) {
+            assertThat(opened.damage()).isEmpty();
             assertThat(opened.corruptCount()).isZero();
             var map = opened.map("m");
             for (String key : submitted.keySet()) {

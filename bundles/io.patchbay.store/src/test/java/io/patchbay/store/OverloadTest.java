@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +24,15 @@ import java.util.concurrent.CountDownLatch;
 class OverloadTest {
     private static final long LIMIT = 100_000;
 
-    @TempDir Path directory;
+    private Path directory;
 
     private final CountDownLatch releaseWriter = new CountDownLatch(1);
     private DurableStore store;
 
     /** Simulates a slow disk by blocking the writer thread in a listener. */
     @BeforeEach
-    void stall() throws Exception {
+    void stall(@TempDir Path base) throws Exception {
+        directory = Files.createDirectory(base.resolve("store"));
         store = DurableStore.open(settings(LIMIT));
         var stalled = new CountDownLatch(1);
         store.listen(

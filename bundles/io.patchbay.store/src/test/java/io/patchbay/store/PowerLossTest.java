@@ -24,9 +24,9 @@ class PowerLossTest {
 
     @Test
     void syncsLogAtEveryCommit() throws Exception {
-        DurableStore.open(DurableStoreTest.settings(directory)).close();
+        DurableStore.open(DurableStoreTest.settings(directory.resolve("store"))).close();
 
-        try (var store = DurableStore.open(DurableStoreTest.settings(directory))) {
+        try (var store = DurableStore.open(DurableStoreTest.settings(directory.resolve("store")))) {
             assertThat(Databases.pragma(store.database(), "journal_mode")).isEqualTo("wal");
             assertThat(Databases.pragma(store.database(), "synchronous")).isEqualTo("2");
         }
@@ -38,9 +38,11 @@ class PowerLossTest {
         int synced;
         byte[] database;
         byte[] log;
+        byte[] mark;
         try (var store = DurableStore.open(DurableStoreTest.settings(original))) {
             commit(store, "kept");
             synced = (int) Files.size(original.resolve("store.db-wal"));
+            mark = Files.readAllBytes(original.resolve("committed"));
             commit(store, "torn1", "torn2");
             database = Files.readAllBytes(original.resolve("store.db"));
             log = Files.readAllBytes(original.resolve("store.db-wal"));
@@ -51,12 +53,14 @@ class PowerLossTest {
             int sector = random.nextInt(synced, log.length - SECTOR);
             Arrays.fill(torn, sector, sector + SECTOR, (byte) 0x55);
             Path copy = Files.createDirectory(directory.resolve("copy" + round));
+            Files.write(copy.resolve("committed"), mark);
             Files.write(copy.resolve("store.db"), database);
             Files.write(copy.resolve("store.db-wal"), torn);
 
             try (var store = DurableStore.open(DurableStoreTest.settings(copy))) {
                 var keys = new ArrayList<String>();
                 store.map("m").forEach("", (key, value) -> keys.add(key));
+                assertThat(store.damage()).isEmpty();
                 assertThat(keys).containsExactly("kept");
             }
         }
@@ -64,10 +68,11 @@ class PowerLossTest {
 
     @Test
     void recreatesStoreAfterInterruptedCreation() throws IOException {
-        Files.createFile(directory.resolve("store.lock"));
-        Files.write(directory.resolve("new.db"), new byte[5000]);
+        Files.createFile(Files.createDirectory(directory.resolve("store")).resolve("store.lock"));
+        Files.write(directory.resolve("store/new.db"), new byte[5000]);
 
-        try (var store = DurableStore.open(DurableStoreTest.settings(directory))) {
+        try (var store = DurableStore.open(DurableStoreTest.settings(directory.resolve("store")))) {
+            assertThat(store.damage()).isEmpty();
             assertThat(store.recordCount()).isZero();
         }
     }

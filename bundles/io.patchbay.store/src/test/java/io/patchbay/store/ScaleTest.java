@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.spi.store.Change;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -11,6 +12,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +26,14 @@ class ScaleTest {
     private static final int VALUE_BYTES = Integer.getInteger("scale.value.bytes", 200);
     private static final int CONCURRENCY = 64;
 
-    @TempDir Path directory;
+    private Path directory;
 
     private final Random random = new Random(1);
+
+    @BeforeEach
+    void createDirectory(@TempDir Path base) throws IOException {
+        directory = Files.createDirectory(base.resolve("store"));
+    }
 
     @Test
     void boundsHeapPerRecord() throws IOException {

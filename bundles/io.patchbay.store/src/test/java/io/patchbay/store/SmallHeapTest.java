@@ -8,10 +8,12 @@ import io.patchbay.store.file.Database;
 import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
@@ -20,7 +22,12 @@ import java.util.Map;
 class SmallHeapTest {
     private static final int RECORDS = 200;
 
-    @TempDir Path directory;
+    private Path directory;
+
+    @BeforeEach
+    void createDirectory(@TempDir Path base) throws IOException {
+        directory = Files.createDirectory(base.resolve("store"));
+    }
 
     @Test
     void writesAndRecoversWithoutCopyingAllRecords() throws Exception {
@@ -54,13 +61,15 @@ class SmallHeapTest {
     public static void main(String[] arguments) throws IOException {
         // Like the router, keeps all records on the heap.
         var records = new ArrayList<StoredRecord>();
-        Database database = StoreDirectory.acquire(Path.of(arguments[0])).open();
+        var files = StoreDirectory.acquire(Path.of(arguments[0]));
+        Database database = files.open();
         String incarnation = database.load(records::add);
+        files.verifyCommits(database);
         if (arguments[1].equals("write")) {
             for (int i = 0; i < RECORDS; i++) {
                 var record = StoredRecord.of("m", "key" + i, new byte[200_000]);
                 records.add(record);
-                database.commit(Map.of(record.name(), record.content()), incarnation);
+                files.commit(database, Map.of(record.name(), record.content()), incarnation);
             }
         }
         assertThat(records.size()).isEqualTo(RECORDS);

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Contract tests for every {@link Store}. */
 abstract class StoreContract {
-    @TempDir Path directory;
+    private Path directory;
 
     private Store store;
 
@@ -35,7 +35,8 @@ abstract class StoreContract {
     protected abstract void close(Store store) throws Exception;
 
     @BeforeEach
-    void openStore() throws Exception {
+    void openStore(@TempDir Path base) throws Exception {
+        directory = Files.createDirectory(base.resolve("store"));
         store = open(directory.resolve("store"));
     }
 

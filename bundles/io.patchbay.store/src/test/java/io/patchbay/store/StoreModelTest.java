@@ -57,7 +57,8 @@ class StoreModelTest {
 
     @Property(tries = 20, seed = "1")
     void matchesInMemoryModel(@ForAll("steps") List<Step> steps) throws Exception {
-        Path directory = Files.createTempDirectory("store");
+        Path base = Files.createTempDirectory("store");
+        Path directory = base.resolve("store");
         Map<String, TreeMap<String, byte[]>> model = model();
         var store = open(directory);
         try {
@@ -74,7 +75,7 @@ class StoreModelTest {
             }
         } finally {
             store.close();
-            delete(directory);
+            delete(base);
         }
     }
 

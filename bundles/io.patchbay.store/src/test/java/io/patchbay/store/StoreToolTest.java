@@ -84,7 +84,8 @@ class StoreToolTest {
         assertThat(run("restore", directory, backup, base.resolve("key"))).isZero();
 
         assertThat(value()).isEqualTo("1");
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("store.db", "store.lock");
+        assertThat(directory.toFile().list())
+                .containsExactlyInAnyOrder("store.db", "store.lock", "committed");
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class MemoryStore implements LocalStore {
     private volatile int restores;
     private volatile Optional<StoreException> failure = Optional.empty();
     private volatile boolean isDiskFull;
+    private volatile Optional<String> damage = Optional.empty();
     private volatile Set<String> unreachablePeers = Set.of();
 
     @Override
@@ -41,6 +42,23 @@ public final class MemoryStore implements LocalStore {
     private MemoryRecordMap records(String name) {
         return maps.computeIfAbsent(
                 name, key -> new MemoryRecordMap(key, new ConcurrentSkipListMap<>()));
+    }
+
+    /** Simulates a start after a loss of commits. */
+    public synchronized void markDamaged(String reason) {
+        damage = Optional.of(reason);
+        restores++;
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return damage;
+    }
+
+    @Override
+    public CompletionStage<Void> completeRepair() {
+        damage = Optional.empty();
+        return CompletableFuture.completedStage(null);
     }
 
     /** Returns the number of commits so far. */

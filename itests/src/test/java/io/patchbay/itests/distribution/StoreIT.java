@@ -58,10 +58,9 @@ class StoreIT {
         router.awaitLog("bin/patchbay store salvage " + store);
         assertThat(router.get("/ready").statusCode()).isEqualTo(503);
         assertThat(router.get("/ready").body()).contains("the store in " + store);
-        assertThat(runStoreTool(router, "check", store)).contains("cannot be read");
-        assertThat(runStoreTool(router, "salvage", store)).contains("restore a backup");
         router.terminate();
         assertThat(router.exitCode()).isZero();
+        assertThat(runStoreTool(router, "check", store)).contains("cannot be read");
         assertThat(file).hasBinaryContent(new byte[intact.length]);
 
         Files.write(file, intact);

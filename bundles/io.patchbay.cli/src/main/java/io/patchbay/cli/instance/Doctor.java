@@ -272,8 +272,14 @@ public final class Doctor {
                         .flatMap(each -> paths(each, "data.dir").stream())
                         .findFirst()
                         .orElse(instance.base().resolve("data/store"));
-        if (Files.notExists(store)) {
+        if (Files.notExists(store) && Files.notExists(Path.of(store + ".committed"))) {
             findings.add(Finding.ok("store", store + " will be created at the first start"));
+        } else if (Files.notExists(store)) {
+            findings.add(
+                    Finding.error(
+                            "store",
+                            store + " is missing",
+                            "unless another node has the records, see docs/guides/store.md"));
         } else if (!Files.getOwner(store).getName().equals(System.getProperty("user.name"))) {
             // Recovery writes files, which the router's account could not open afterwards.
             findings.add(

@@ -46,7 +46,7 @@ public final class ToolCommands {
                                 .example("data/store"),
                         STORE.command(
                                         "salvage",
-                                        "Copy the readable records to a new file; the old one is kept.",
+                                        "Accept a loss and keep the readable records; the old file is kept.",
                                         folder)
                                 .example("data/store"),
                         STORE.command(

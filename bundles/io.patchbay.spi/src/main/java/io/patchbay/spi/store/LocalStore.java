@@ -53,6 +53,19 @@ public interface LocalStore extends Store {
         return write.get();
     }
 
+    /**
+     * Returns why the store lacks acknowledged commits and what an operator can do, or empty if it
+     * is intact. A damaged store has a new incarnation, and starts with a consistent earlier state
+     * or with no records. It must not be served, and its commits change only the memory.
+     */
+    Optional<String> damage();
+
+    /**
+     * Ends the {@link #damage} by replacing the files with the current records, which must include
+     * those of another node. If the disk cannot be written, that becomes a {@link #failure}.
+     */
+    CompletionStage<Void> completeRepair();
+
     /** Adds an observer of all subsequent changes, including those of a restore. */
     ListenerRegistration observe(RecordObserver observer);
 

@@ -21,14 +21,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
  * Replicates the local store once other nodes exist, and decides when the store may be used. An
  * empty node must first copy a peer's records or establish that it is the first node. A restarted
- * node must first catch up, so that it does not accept revoked credentials. Thread-safe and
- * non-blocking.
+ * node must first catch up, so that it does not accept revoked credentials. A node with a damaged
+ * store must copy the records of a peer, however long that takes. Thread-safe and non-blocking.
  */
 final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     /**
@@ -110,8 +111,9 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         var storage = new LocalReplicaStorage(local);
         this.node = node.isEmpty() ? Replica.storedNodeName(storage) : node;
         boolean wasReplicated = Replica.wasReplicated(storage);
-        this.hasOwnRecords = wasReplicated && Replica.hasRecords(storage);
-        if (wasReplicated) {
+        boolean isDamaged = local.damage().isPresent();
+        this.hasOwnRecords = wasReplicated && !isDamaged && Replica.hasRecords(storage);
+        if (wasReplicated || isDamaged) {
             catchUp.close("the store is catching up with other nodes");
             ensureReplicator();
         } else if (Replica.hasRecords(storage) || claim().state() == State.PROVISIONAL) {
@@ -270,6 +272,9 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                             node,
                             new ReplicatorObserver());
             running.submit(replica -> replica.protocol().setBootstrapCondition(this::mayBootstrap));
+            if (local.damage().isPresent()) {
+                running.submit(replica -> replica.protocol().requireCopy());
+            }
             replicator = running;
             store.enableReplication(running);
             running.start(isOpen);
@@ -301,6 +306,9 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         boolean wasExpelled = state.isExpelled();
         state = replica.state();
         channels.updateSynced(replica);
+        if (!isOpen) {
+            catchUp.setProgress(replica.protocol().progress());
+        }
         // No minimum applies, because operators need the master realm of an isolated node.
         discoveredPeers.ifPresent(nodes -> catchUp.update(nodes, channels::isSynced, 0));
         if (state.isExpelled()) {
@@ -325,12 +333,27 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                 && !claim().id().isEmpty()) {
             isOpening = true;
             // Consumers of the store may block on commits, which this thread has to process.
-            Thread.ofPlatform().name("patchbay-replication-open").start(this::publishStore);
+            Thread.ofPlatform().name("patchbay-replication-open").start(this::repairAndPublish);
         } else if (initializer.isPresent()) {
             pendingCondition = "node " + initializer.get() + " to finish initializing the cluster";
         } else {
-            pendingCondition = "the records of another node";
+            pendingCondition = catchUp.withProgress("the records of another node");
         }
+    }
+
+    private void repairAndPublish() {
+        if (local.damage().isPresent()) {
+            try {
+                local.completeRepair().toCompletableFuture().join();
+            } catch (CompletionException e) {
+                LOG.warn("The store stopped before its repair was complete", e);
+                return;
+            }
+            LOG.warn(
+                    "Copied the records of another node to the damaged store; lost commits"
+                            + " that no other node had received must be repeated");
+        }
+        publishStore();
     }
 
     /** Stops an expelled node from serving, because its permissions data may be stale. */
@@ -414,8 +437,8 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         if (claim().state() == State.EMPTY) {
             return context.blocker(peers).map(reason -> " (" + reason + ")").orElse("");
         }
-        return peers.isEmpty()
-                ? " (a cluster exists but is unreachable; if it is lost, remove data/store and see docs/concepts/replication.md)"
+        return peers.isEmpty() && local.damage().isEmpty()
+                ? " (a cluster exists but is unreachable; if it is lost, remove data/store* and see docs/concepts/replication.md)"
                 : "";
     }
 

@@ -44,7 +44,9 @@ final class StoredClusterIdentity {
         var disk = new LocalReplicaStorage(local);
         byte[] stored = disk.read(MAP, KEY);
         this.claim = stored == null ? initialClaim(disk) : Claim.decode(new String(stored, UTF_8));
-        if (stored == null) {
+        if (local.damage().isPresent() && (stored == null || claim.state() != State.ESTABLISHED)) {
+            claim = JOINING; // the lost commits may have joined a cluster
+        } else if (stored == null) {
             save();
         }
     }

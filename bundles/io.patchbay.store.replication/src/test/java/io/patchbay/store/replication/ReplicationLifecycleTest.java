@@ -162,6 +162,61 @@ class ReplicationLifecycleTest {
     }
 
     @Test
+    void repairsDamagedStoreFromPeerAndKeepsItsUnsentChanges() throws Exception {
+        startPartitionedPair();
+        a.put("users", "unsent", "1");
+        a.replication().close();
+        b.remove("users", "alice");
+
+        Member damaged = startDamagedAndAlone(a.localStore());
+        nodes.connectAll();
+
+        assertThat(damaged.get("users", "alice")).isNull();
+        assertThat(damaged.localStore().damage()).isEmpty();
+        b.awaitValue("users", "unsent", "1");
+    }
+
+    @Test
+    void doesNotInitializeClusterInPlaceOfLostStore() throws Exception {
+        startPartitionedPair();
+        a.replication().close();
+
+        Member damaged = startDamagedAndAlone(new MemoryStore());
+        nodes.connectAll();
+
+        assertThat(damaged.get("users", "alice")).isEqualTo("1");
+    }
+
+    @Test
+    void repairsFromSalvagedNodeIfAllStoresAreDamaged() throws Exception {
+        startPartitionedPair();
+        a.replication().close();
+        b.replication().close();
+        b.localStore().markDamaged("lost commits");
+        b.localStore().completeRepair();
+
+        Member damaged = startDamagedAndAlone(a.localStore());
+        nodes.start("b", b.localStore());
+        nodes.connectAll();
+
+        assertThat(damaged.get("users", "alice")).isEqualTo("1");
+    }
+
+    private Member startDamagedAndAlone(MemoryStore store) {
+        store.markDamaged("lost commits");
+        Member damaged = nodes.start("a", store);
+        damaged.replication().updateMembership(Set.of(), false);
+        var isBootstrapped = new CompletableFuture<Boolean>();
+        damaged.replication()
+                .replicator()
+                .orElseThrow()
+                .submit(replica -> isBootstrapped.complete(replica.isBootstrapped()));
+        assertThat(isBootstrapped.join()).isFalse();
+        assertThat(damaged.hasStore()).isFalse();
+        return damaged;
+    }
+
+    @Test
     void withholdsStoreUntilRestartedNodeCatchesUp() throws Exception {
         startPartitionedPair();
         b.replication().close();

@@ -3,7 +3,7 @@ package io.patchbay.store.file;
 import java.nio.file.Path;
 
 /**
- * Signals that the store is corrupt and cannot be opened. The message names the problem and the
+ * Signals that the store is corrupt or has lost commits. The message names the problem and the
  * recovery options.
  */
 public final class CorruptStoreException extends RuntimeException {
@@ -12,8 +12,9 @@ public final class CorruptStoreException extends RuntimeException {
     CorruptStoreException(Path directory, String problem) {
         super(
                 """
-                the store in %1$s is corrupt and was not opened: %2$s
-                To recover the readable records:  bin/patchbay store salvage %1$s
+                the store in %1$s is corrupt: %2$s
+                A cluster node repairs itself when it reaches another node. Otherwise, stop the router.
+                To accept the loss, which may undo revocations:  bin/patchbay store salvage %1$s
                 To restore a backup:  bin/patchbay store restore %1$s BACKUP"""
                         .formatted(directory, problem));
     }

@@ -85,7 +85,8 @@ public final class Database implements Closeable {
     }
 
     /** Writes a new database and syncs it. */
-    static void create(Path file, Map<String, byte @Nullable []> contents, String incarnation)
+    static void create(
+            Path file, Map<String, byte @Nullable []> contents, String incarnation, long commit)
             throws IOException {
         try (var database = new Database(PrivateFiles.createFile(file))) {
             database.execute(
@@ -95,9 +96,10 @@ public final class Database implements Closeable {
                     "PRAGMA auto_vacuum = FULL", // returns the space of deleted records
                     "PRAGMA user_version = " + FORMAT,
                     "CREATE TABLE records (name BLOB NOT NULL UNIQUE, content BLOB NOT NULL)",
-                    "CREATE TABLE state (incarnation TEXT NOT NULL, checksums INTEGER NOT NULL)",
-                    "INSERT INTO state VALUES ('', 0)");
-            database.commit(contents, incarnation);
+                    "CREATE TABLE state (incarnation TEXT NOT NULL, checksums INTEGER NOT NULL,"
+                            + " last_commit INTEGER NOT NULL)",
+                    "INSERT INTO state VALUES ('', 0, 0)");
+            database.commit(contents, incarnation, commit);
             database.execute("PRAGMA journal_mode = WAL"); // stored in the file
         } catch (SQLException e) {
             throw failure(file, "written", e);
@@ -175,6 +177,16 @@ public final class Database implements Closeable {
                 throw corrupt(file, "has an invalid incarnation");
             }
             return incarnation;
+        } catch (SQLException e) {
+            throw readFailure(file, e);
+        }
+    }
+
+    /** Returns the number of the last commit in the file. */
+    long lastCommit() throws IOException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT last_commit FROM state")) {
+            return rows.next() ? rows.getLong(1) : 0;
         } catch (SQLException e) {
             throw readFailure(file, e);
         }
@@ -286,17 +298,19 @@ public final class Database implements Closeable {
      *
      * @param changes the contents by full name; {@code null} removes a record
      * @param incarnation the ID of the history that the commit belongs to
+     * @param number the new {@link #lastCommit}
      * @throws IOException if writing fails. The commit may then be complete or absent, and this
      *     connection must be closed.
      */
-    public void commit(Map<String, byte @Nullable []> changes, String incarnation)
+    void commit(Map<String, byte @Nullable []> changes, String incarnation, long number)
             throws IOException {
-        String sql = "UPDATE state SET incarnation = ?, checksums = ?";
+        String sql = "UPDATE state SET incarnation = ?, checksums = ?, last_commit = ?";
         try (PreparedStatement update = connection.prepareStatement(sql)) {
             connection.setAutoCommit(false);
             update.setString(1, incarnation);
             checksums += write(changes);
             update.setLong(2, checksums);
+            update.setLong(3, number);
             update.executeUpdate();
             connection.setAutoCommit(true); // commits
         } catch (SQLException e) {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
@@ -23,7 +22,6 @@ import java.util.stream.Stream;
 public final class StoreDirectory implements Closeable {
     private static final String DATABASE_FILE = "store.db";
 
-    /** Is empty until the database has been created, which tells a lost database from a new one. */
     private static final String LOCK_FILE = "store.lock";
 
     /** Closing a database frees its log, which must not be mistaken for a disk that has room. */
@@ -32,11 +30,17 @@ public final class StoreDirectory implements Closeable {
     private final Path path;
     private final Path file;
     private final FileChannel lock;
+    private StoreMark mark;
+
+    /** The highest commit number in use. It also grows when the database is replaced. */
+    private long lastCommit;
 
     private StoreDirectory(Path path, FileChannel lock) {
         this.path = path;
         this.file = path.resolve(DATABASE_FILE);
         this.lock = lock;
+        this.mark = new StoreMark(path);
+        this.lastCommit = Math.max(0, mark.read());
     }
 
     /**
@@ -70,8 +74,9 @@ public final class StoreDirectory implements Closeable {
 
     /** Returns whether the directory has, or has had, a store in any format. */
     public static boolean containsStore(Path path) throws IOException {
-        return Files.isDirectory(path)
-                && (path.resolve(LOCK_FILE).toFile().length() > 0 || !dataFiles(path).isEmpty());
+        try (var mark = new StoreMark(path)) {
+            return mark.read() > 0 || (Files.isDirectory(path) && !dataFiles(path).isEmpty());
+        }
     }
 
     private static List<String> dataFiles(Path path) throws IOException {
@@ -91,6 +96,7 @@ public final class StoreDirectory implements Closeable {
      */
     public Database open() throws IOException {
         if (!containsStore(path)) {
+            mark.write(0, true); // a crash must not leave a database without a mark
             replace(Map.of());
         }
         if (Files.notExists(file)) {
@@ -102,6 +108,41 @@ public final class StoreDirectory implements Closeable {
             throw new CorruptStoreException(path, problem);
         }
         return Database.open(file);
+    }
+
+    /**
+     * Verifies that a database has every commit that was acknowledged.
+     *
+     * @throws CorruptStoreException if it does not, or if that is unknown
+     */
+    public void verifyCommits(Database database) throws IOException {
+        long acknowledged = mark.read();
+        long found = database.lastCommit();
+        lastCommit = Math.max(lastCommit, found);
+        if (acknowledged == StoreMark.UNKNOWN) {
+            throw new CorruptStoreException(
+                    path, "its commit mark is missing or damaged, so it may have lost commits");
+        }
+        if (found < acknowledged) {
+            throw new CorruptStoreException(
+                    path,
+                    ("it has lost commits: %d were acknowledged, but only %d remain; store.db-wal"
+                                    + " was damaged or deleted, or store.db is an older copy")
+                            .formatted(acknowledged, found));
+        }
+        try {
+            mark.write(acknowledged, true); // replaces a damaged copy
+        } catch (IOException expectedOnFullDisk) {
+            // The records can still be served, and the next commit reports the failure.
+        }
+    }
+
+    /** Commits as {@link Database#commit} does, and advances the commit mark. */
+    public void commit(
+            Database database, Map<String, byte @Nullable []> changes, String incarnation)
+            throws IOException {
+        database.commit(changes, incarnation, ++lastCommit);
+        mark.write(lastCommit, false);
     }
 
     /**
@@ -117,6 +158,9 @@ public final class StoreDirectory implements Closeable {
                     "no space left in %s: %d bytes are free, but recovery needs at least %d"
                             .formatted(path, free, MIN_FREE_BYTES));
         }
+        // The open files may belong to a volume that has since been mounted again.
+        mark.close();
+        mark = new StoreMark(path);
         return Database.open(file);
     }
 
@@ -128,6 +172,9 @@ public final class StoreDirectory implements Closeable {
     public List<String> salvage(Consumer<StoredRecord> visitor) throws IOException {
         if (file.toFile().length() == 0) {
             return List.of(DATABASE_FILE + " is missing or empty");
+        }
+        if (!Files.isReadable(file) || !Files.isWritable(file)) {
+            throw new IOException(file + " must be readable and writable");
         }
         return Database.salvage(file, visitor);
     }
@@ -148,7 +195,7 @@ public final class StoreDirectory implements Closeable {
         Path temporary = path.resolve("new.db");
         try {
             Files.deleteIfExists(temporary);
-            Database.create(temporary, contents, incarnation);
+            Database.create(temporary, contents, incarnation, ++lastCommit);
             // The log must not be applied to the new file. A crash in between leaves no database,
             // so the store does not open.
             Path previous = path.resolve("store-" + System.currentTimeMillis() + ".db");
@@ -160,7 +207,7 @@ public final class StoreDirectory implements Closeable {
         } finally {
             Files.deleteIfExists(temporary);
         }
-        lock.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
+        mark.write(lastCommit, true);
         return file;
     }
 
@@ -172,6 +219,8 @@ public final class StoreDirectory implements Closeable {
 
     @Override
     public void close() throws IOException {
-        lock.close();
+        try (lock) {
+            mark.close();
+        }
     }
 }

@@ -16,10 +16,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * The file that records which positions a journal must hold. It is overwritten in place, within one
- * sector, so a machine crash can leave it out of date but not torn. Thread-safe.
+ * The file that records which positions a journal or store must hold. It is overwritten in place,
+ * within one sector, so a machine crash can leave it out of date but not torn. Thread-safe.
  */
-final class CommitMark implements AutoCloseable {
+public final class CommitMark implements AutoCloseable {
     private static final int CONTENT_BYTES = 2 * Long.BYTES;
     private static final int BYTES = CONTENT_BYTES + Integer.BYTES;
 
@@ -30,12 +30,12 @@ final class CommitMark implements AutoCloseable {
 
     private boolean isClosed;
 
-    CommitMark(Path path) {
+    public CommitMark(Path path) {
         this.path = path;
     }
 
     /** Returns the recorded positions, or {@code null} if the file is missing or corrupt. */
-    @Nullable Range read() throws IOException {
+    public @Nullable Range read() throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             var bytes = ByteBuffer.wrap(in.readNBytes(BYTES));
             return bytes.limit() == BYTES && bytes.getInt(CONTENT_BYTES) == checksum(bytes)
@@ -47,7 +47,7 @@ final class CommitMark implements AutoCloseable {
     }
 
     /** Creates or replaces the file durably. */
-    synchronized void create(Range committed) throws IOException {
+    public synchronized void create(Range committed) throws IOException {
         if (file != null) {
             file.close(); // it may have been deleted
             file = null;
@@ -56,7 +56,8 @@ final class CommitMark implements AutoCloseable {
         PrivateFiles.syncDirectory(path.toAbsolutePath().resolveSibling(""));
     }
 
-    synchronized void write(Range committed, boolean isSynced) throws IOException {
+    /** Overwrites the file, or creates it if this is the first write. Blocks. */
+    public synchronized void write(Range committed, boolean isSynced) throws IOException {
         if (isClosed) {
             throw new ClosedChannelException();
         }

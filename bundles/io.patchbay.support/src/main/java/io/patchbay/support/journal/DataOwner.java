@@ -9,8 +9,9 @@ import java.util.Locale;
  * @param name the history rule or mapping
  */
 public record DataOwner(Kind kind, String realm, String name) {
-    /** The uses of a journal. */
+    /** The store, and the uses of a journal. */
     public enum Kind {
+        STORE,
         HISTORY,
         QUEUE,
         QUEUE_COPY,

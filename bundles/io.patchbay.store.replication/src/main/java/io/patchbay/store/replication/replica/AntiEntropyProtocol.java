@@ -59,6 +59,11 @@ public final class AntiEntropyProtocol {
     private boolean isDiscovering = true;
     private Predicate<Set<String>> bootstrapGuard = emptyNodes -> true;
     private boolean isExpelled;
+    private boolean needsCopy;
+
+    /** The number of records received from peers before this replica had caught up with them. */
+    private long copiedRecords;
+
     private long nextRoundMillis;
     private String lastPolledNode;
     private @Nullable PendingPull pendingPull;
@@ -194,6 +199,22 @@ public final class AntiEntropyProtocol {
         bootstrapGuard = guard;
     }
 
+    /** Keeps this replica from bootstrapping with its own records, because some were lost. */
+    public void requireCopy() {
+        needsCopy = true;
+    }
+
+    /** Describes how far this replica has caught up. Empty before the first record arrives. */
+    public String progress() {
+        if (copiedRecords == 0) {
+            return "";
+        }
+        PeerState source = pendingPull == null ? null : peers.get(pendingPull.node());
+        return replica.isBootstrapped() || source == null || source.status == null
+                ? copiedRecords + " records copied"
+                : copiedRecords + " of " + source.status.records() + " records copied";
+    }
+
     /**
      * Registers a channel to a node.
      *
@@ -227,7 +248,8 @@ public final class AntiEntropyProtocol {
         return new Status(
                 replica.actor(),
                 replica.isBootstrapped(),
-                store.size(),
+                // Records would make a peer wait for this node to bootstrap first.
+                needsCopy && !replica.isBootstrapped() ? 0 : store.size(),
                 store.context(),
                 store.purgeHorizon(),
                 store.latestVersionsOf(node),
@@ -407,6 +429,7 @@ public final class AntiEntropyProtocol {
     private void bootstrapIfFirst() {
         if (pendingPull == null
                 && !isDiscovering
+                && !needsCopy
                 && replica.bootstrapSources.isEmpty()
                 && peers.values().stream()
                         .allMatch(peer -> peer.status != null && outranks(peer.status))
@@ -573,6 +596,10 @@ public final class AntiEntropyProtocol {
                 counters.increment(ReplicationAnomaly.STALE);
             }
             current.unconfirmed().addAll(store.allKeys());
+            copiedRecords = 0;
+        }
+        if (!replica.isBootstrapped() || !hasSyncedWith(current.node())) {
+            copiedRecords += page.items().size();
         }
         if (store.isEmpty()) {
             store.assumeContext(page.coveredContext());
