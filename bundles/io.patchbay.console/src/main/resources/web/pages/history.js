@@ -35,7 +35,7 @@ const RULES = {
     { title: 'Match', cell: (rule) => badge(rule.match) },
     { title: 'State', cell: ruleState },
     { title: 'Durable', cell: (rule) => (rule.is_durable ? 'Yes' : 'No') },
-    { title: 'Events', isNumeric: true, cell: (rule) => withNote(integer(rule.events), `of ${integer(rule.events_max)}`) },
+    { title: 'Events', isNumeric: true, cell: (rule) => withNote(integer(rule.events), 'events_max' in rule && `of ${integer(rule.events_max)}`) },
     { title: 'Size', isNumeric: true, cell: (rule) => withNote(bytes(rule.bytes), `of ${bytes(rule.bytes_max)}`) },
     { title: 'Maximum age', isNumeric: true, cell: (rule) => duration(rule.age_max_s || undefined) },
   ],

@@ -35,7 +35,8 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
     private static final Schema LOG =
             object("HistoryLog")
                     .required(STRING, "uri", "match")
-                    .required(INTEGER, "events", "bytes", "events_max", "bytes_max", "age_max_s")
+                    .required(INTEGER, "events", "bytes", "bytes_max", "age_max_s")
+                    .optional(INTEGER.describedAs("Absent without a limit"), "events_max")
                     .required(BOOLEAN, "is_durable")
                     .optional(STRING, "error");
 
@@ -103,7 +104,9 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
         fields.put("match", log.id().match().wireName());
         fields.put("events", log.events());
         fields.put("bytes", log.bytes());
-        fields.put("events_max", log.rule().events());
+        if (log.rule().hasEventLimit()) {
+            fields.put("events_max", log.rule().events());
+        }
         fields.put("bytes_max", log.rule().bytes());
         fields.put("age_max_s", log.rule().age().toSeconds());
         fields.put("is_durable", log.rule().isDurable());

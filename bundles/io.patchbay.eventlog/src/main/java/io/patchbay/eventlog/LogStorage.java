@@ -530,7 +530,9 @@ final class LogStorage implements AutoCloseable {
             return false;
         }
         boolean exceedsLimit =
-                count > rule.events() || bytes > rule.bytes() || oldest.timeMillis() < oldestTime;
+                (rule.hasEventLimit() && count > rule.events())
+                        || bytes > rule.bytes()
+                        || oldest.timeMillis() < oldestTime;
         if (exceedsLimit) {
             evict(streams, oldestStream, oldest);
         }

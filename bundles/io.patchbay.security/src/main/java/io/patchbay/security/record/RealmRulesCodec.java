@@ -13,6 +13,7 @@ import io.patchbay.wamp.UriRule;
 
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -74,7 +75,7 @@ final class RealmRulesCodec {
         return new HistoryRule(
                 match,
                 uri,
-                rule.get("events_max").asInt(HistoryRule.DEFAULT_EVENTS),
+                rule.get("events_max").asInt(HistoryRule.defaultEvents(match)),
                 rule.getSize("bytes_max", HistoryRule.DEFAULT_BYTES, 0, 1L << 53),
                 Duration.ofSeconds(rule.getInt("age_max_s", 0, 0, Integer.MAX_VALUE)),
                 rule.get("is_durable").asBoolean(false));
@@ -102,13 +103,16 @@ final class RealmRulesCodec {
     }
 
     private static Map<String, Object> toJson(HistoryRule rule) {
-        return Map.of(
-                "match", rule.match().wireName(),
-                "uri", rule.uri().toString(),
-                "events_max", rule.events(),
-                "bytes_max", rule.bytes(),
-                "age_max_s", rule.age().toSeconds(),
-                "is_durable", rule.isDurable());
+        var json = new LinkedHashMap<String, Object>();
+        json.put("match", rule.match().wireName());
+        json.put("uri", rule.uri().toString());
+        if (rule.hasEventLimit() || rule.match() == MatchPolicy.EXACT) {
+            json.put("events_max", rule.events());
+        }
+        json.put("bytes_max", rule.bytes());
+        json.put("age_max_s", rule.age().toSeconds());
+        json.put("is_durable", rule.isDurable());
+        return json;
     }
 
     private static int size(ConfigReader object, String key, int defaultBytes) {

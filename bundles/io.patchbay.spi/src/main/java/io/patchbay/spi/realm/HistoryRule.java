@@ -10,13 +10,25 @@ import java.time.Duration;
  *
  * @param match the policy for matching topics against {@code uri}
  * @param uri a topic or pattern
- * @param events the maximum number of events
+ * @param events the maximum number of events, or {@link #UNLIMITED_EVENTS}
  * @param bytes the maximum total size of the events
  * @param age the maximum age of an event, or zero for no limit
  * @param isDurable whether events are synced to disk, so that they survive a machine crash
  */
 public record HistoryRule(
         MatchPolicy match, Uri uri, int events, long bytes, Duration age, boolean isDurable) {
-    public static final int DEFAULT_EVENTS = 10_000;
+    public static final int UNLIMITED_EVENTS = Integer.MAX_VALUE;
     public static final long DEFAULT_BYTES = 64 << 20;
+
+    private static final int DEFAULT_EVENTS_OF_TOPIC = 10_000;
+
+    /** Returns the default of {@code events}. No number suits a pattern, whose topics share it. */
+    public static int defaultEvents(MatchPolicy match) {
+        return match == MatchPolicy.EXACT ? DEFAULT_EVENTS_OF_TOPIC : UNLIMITED_EVENTS;
+    }
+
+    /** Returns whether the number of events is limited. */
+    public boolean hasEventLimit() {
+        return events != UNLIMITED_EVENTS;
+    }
 }
