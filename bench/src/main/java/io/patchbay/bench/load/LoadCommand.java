@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
             RpcCommand.class,
             PubSubCommand.class,
             PublishCommand.class,
+            FillCommand.class,
             ReplayCommand.class,
             BroadcastCommand.class,
             IdleCommand.class,
@@ -20,6 +21,6 @@ import picocli.CommandLine.Command;
             MqttCommand.class
         },
         synopsisSubcommandLabel =
-                "(rpc | pubsub | publish | replay | broadcast | idle | joins | logins | storm"
+                "(rpc | pubsub | publish | fill | replay | broadcast | idle | joins | logins | storm"
                         + " | subscriptions | mqtt)")
 public final class LoadCommand {}

@@ -12,7 +12,10 @@ import picocli.CommandLine.Option;
 
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 @Command(
         name = "publish",
@@ -29,6 +32,18 @@ final class PublishCommand implements Callable<Integer> {
             description = "default: ${DEFAULT-VALUE}")
     private String topic = "";
 
+    @Option(
+            names = "--topics",
+            description = "publish at random to this many topics, TOPIC.0 and so on")
+    private int topics;
+
+    @Option(
+            names = "--waiting-readers",
+            description = "number of history reads that wait for other topics below TOPIC")
+    private int waitingReaders;
+
+    private final SplittableRandom random = new SplittableRandom(42);
+
     @Option(names = "--rate", description = "open loop: publications per second")
     private double rate;
 
@@ -39,6 +54,9 @@ final class PublishCommand implements Callable<Integer> {
 
     private void run(LoadRun run) {
         workload.report(run.report());
+        if (waitingReaders > 0) {
+            new WaitingReaders(run, topic + ".idle").start(waitingReaders);
+        }
         CallDriver driver = new CallDriver(run, workload.payload);
         if (run.target().scheme() == Target.Scheme.NATS) {
             for (int i = 0; i < workload.publishers; i++) {
@@ -55,16 +73,30 @@ final class PublishCommand implements Callable<Integer> {
         }
     }
 
+    private Stream<String> topics() {
+        return topics > 0
+                ? IntStream.range(0, topics).mapToObj(i -> topic + "." + i)
+                : Stream.of(topic);
+    }
+
+    private <T> T anyOf(List<T> messages) {
+        return messages.get(random.nextInt(messages.size()));
+    }
+
     private void addWampPublishers(LoadRun run, CallDriver driver) {
-        MessageTemplate publish =
-                MessageTemplate.of(
-                        options.format(),
-                        MessageType.PUBLISH,
-                        Map.of("acknowledge", true),
-                        topic,
-                        List.of(PayloadGenerator.text(workload.payload)));
+        List<String> arguments = List.of(PayloadGenerator.text(workload.payload));
+        List<MessageTemplate> messages =
+                topics().map(
+                                each ->
+                                        MessageTemplate.of(
+                                                options.format(),
+                                                MessageType.PUBLISH,
+                                                Map.of("acknowledge", true),
+                                                each,
+                                                arguments))
+                        .toList();
         for (LoadSession session : SessionGroup.open(run, options.format(), workload.publishers)) {
-            Caller publisher = driver.add(() -> session.request(publish));
+            Caller publisher = driver.add(() -> session.request(anyOf(messages)));
             session.setReceiver(
                     (type, body) -> onResponse(run, driver, session, publisher, type, body));
         }
@@ -92,7 +124,9 @@ final class PublishCommand implements Callable<Integer> {
         private final LoadRun run;
         private final CallDriver driver;
         private final Caller caller;
-        private final byte[] message = request(topic, PayloadGenerator.text(workload.payload));
+        private final List<byte[]> messages =
+                topics().map(each -> request(each, PayloadGenerator.text(workload.payload)))
+                        .toList();
         private long sent;
         private long acknowledged;
 
@@ -103,7 +137,7 @@ final class PublishCommand implements Callable<Integer> {
         }
 
         private long publish() {
-            send(message);
+            send(anyOf(messages));
             return ++sent;
         }
 

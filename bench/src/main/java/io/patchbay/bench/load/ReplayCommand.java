@@ -33,6 +33,13 @@ final class ReplayCommand implements Callable<Integer> {
     @Option(names = "--topic", required = true, description = "the topic or stream")
     private String topic = "";
 
+    @Option(
+            names = "--match",
+            defaultValue = "exact",
+            description =
+                    "exact, prefix or wildcard; ignored with a nats URL; default: ${DEFAULT-VALUE}")
+    private String match = "";
+
     private long events;
     private boolean isAtEnd;
 
@@ -104,7 +111,7 @@ final class ReplayCommand implements Callable<Integer> {
                     Map.of(),
                     "wamp.history.read",
                     List.of(topic),
-                    Map.of(keyword, value, "limit", BATCH, "wait", 0));
+                    Map.of(keyword, value, "match", match, "limit", BATCH, "wait", 0));
         }
 
         private void onMessage(int type, MessageCursor body) {
