@@ -10,6 +10,7 @@ import io.patchbay.spi.history.ReadRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The stored record of a durable subscription.
@@ -70,6 +71,17 @@ record DurableSubscription(
         }
         fields.putAll(toJson());
         return Json.write(fields);
+    }
+
+    /** Adds what another record of the same topic has acknowledged; see {@link Position#merge}. */
+    DurableSubscription merge(
+            DurableSubscription other, Set<Map.Entry<Long, Position.Mark>> ignored) {
+        if (!match.equals(other.match) || !topic.equals(other.topic)) {
+            return this;
+        }
+        Position merged = Position.parse(position).merge(Position.parse(other.position), ignored);
+        return new DurableSubscription(
+                name, authprovider, authid, match, topic, merged.format(), lastUsedMillis);
     }
 
     boolean isFor(ReadRequest request) {

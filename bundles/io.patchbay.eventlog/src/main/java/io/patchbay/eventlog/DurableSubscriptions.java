@@ -10,6 +10,7 @@ import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -20,19 +21,23 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * The durable subscriptions in the replicated store. Of concurrent acknowledgements the latest
- * wins, which can only cause duplicates. Confined to the thread of the logs.
+ * The durable subscriptions in the replicated store. An acknowledgement is merged with the stored
+ * position, so that it only advances; {@link SubscriptionMergeRule} does the same between nodes.
+ * Confined to the thread of the logs.
  *
  * <p>At most one batch of commits is in flight, so that readers cannot fill the write queue of the
  * store.
@@ -47,6 +52,11 @@ final class DurableSubscriptions {
 
     /** An unchanged position is written again after this fraction of the expiry. */
     private static final int RENEWALS_PER_EXPIRY = 100;
+
+    /** The number of records that one round of a sweep or listing decodes. */
+    static final int PAGE_RECORDS = 100;
+
+    private static final int MAX_COMMIT_ATTEMPTS = 100;
 
     private final Store store;
     private final LogContext context;
@@ -66,8 +76,29 @@ final class DurableSubscriptions {
     private int runningCommits;
     private volatile long expired;
 
+    /**
+     * A new value of a record.
+     *
+     * @param impossible the stored marks to discard, because they would give a gap forever
+     * @param followsDeletion whether it also stands for a deletion of the stored record
+     */
+    private record Update(
+            DurableSubscription subscription,
+            Set<Map.Entry<Long, Position.Mark>> impossible,
+            boolean followsDeletion) {
+        byte[] applyTo(byte @Nullable [] stored) {
+            if (stored == null || followsDeletion) {
+                return Json.write(subscription.toJson());
+            }
+            return DurableSubscription.decode(stored)
+                    .map(previous -> subscription.merge(previous, impossible))
+                    .orElse(subscription)
+                    .encodeReplacing(stored);
+        }
+    }
+
     /** A change of a record; a deletion if the value is {@code null}. */
-    private record Write(@Nullable DurableSubscription value, CompletableFuture<Void> stored) {}
+    private record Write(@Nullable Update value, CompletableFuture<Void> stored) {}
 
     /**
      * The writes that share a commit. If the store refuses the new subscriptions of a full realm,
@@ -118,7 +149,7 @@ final class DurableSubscriptions {
     private Optional<DurableSubscription> find(String key) {
         Write write = pending.get(key);
         if (write != null) {
-            return Optional.ofNullable(write.value);
+            return Optional.ofNullable(write.value).map(Update::subscription);
         }
         return stored(key).flatMap(DurableSubscription::decode);
     }
@@ -135,7 +166,8 @@ final class DurableSubscriptions {
      * Creates or advances a subscription once the log has validated the start of the read, unless
      * it is deleted before. The future fails if it belongs to another topic or exceeds a quota.
      */
-    CompletableFuture<Void> saveWhenValidated(SubscriptionName name, PendingRead read) {
+    CompletableFuture<Void> saveWhenValidated(
+            SubscriptionName name, PendingRead read, EventLog log) {
         String key = keyOf(name);
         unvalidated.computeIfAbsent(key, absent -> new HashSet<>()).add(read);
         read.result.whenCompleteAsync(
@@ -143,7 +175,7 @@ final class DurableSubscriptions {
         return read.validatedStart.thenCompose(
                 position ->
                         removeUnvalidated(key, read)
-                                ? save(name, read, position)
+                                ? save(name, read, position, log)
                                 : CompletableFuture.allOf());
     }
 
@@ -159,7 +191,7 @@ final class DurableSubscriptions {
     }
 
     private CompletableFuture<Void> save(
-            SubscriptionName name, PendingRead read, Position position) {
+            SubscriptionName name, PendingRead read, Position position, EventLog log) {
         String key = keyOf(name);
         long now = context.clock().millis();
         var value =
@@ -172,6 +204,10 @@ final class DurableSubscriptions {
                         position.format(),
                         now);
         DurableSubscription previous = find(name, read.request).orElse(null);
+        Set<Map.Entry<Long, Position.Mark>> impossible = impossibleMarks(key, log);
+        if (previous != null) {
+            value = value.merge(previous, impossible);
+        }
         if (previous == null) {
             checkQuota(read, Quota.USER_DURABLE_SUBSCRIPTIONS, userPrefix(name));
             checkQuota(
@@ -183,7 +219,17 @@ final class DurableSubscriptions {
             Write write = pending.get(key);
             return write == null ? CompletableFuture.allOf() : write.stored;
         }
-        return write(List.of(key), value);
+        Write replaced = waiting.containsKey(key) ? pending.get(key) : null;
+        boolean followsDeletion =
+                replaced != null && (replaced.value == null || replaced.value.followsDeletion);
+        return write(List.of(key), new Update(value, impossible, followsDeletion));
+    }
+
+    private Set<Map.Entry<Long, Position.Mark>> impossibleMarks(String key, EventLog log) {
+        return stored(key).flatMap(DurableSubscription::decode).stream()
+                .flatMap(stored -> Position.parse(stored.position()).marks().entrySet().stream())
+                .filter(mark -> log.isImpossible(mark.getKey(), mark.getValue()))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private Duration expiry() {
@@ -232,26 +278,45 @@ final class DurableSubscriptions {
         return write(List.of(key), null).thenApply(done -> true);
     }
 
-    /** Returns the stored subscriptions whose keys have the prefix, by key. */
-    Map<String, DurableSubscription> list(String prefix) {
-        var found = new LinkedHashMap<String, DurableSubscription>();
-        store.map(MAP)
-                .forEach(
-                        prefix,
-                        (key, json) ->
-                                DurableSubscription.decode(json)
-                                        .ifPresent(value -> found.put(key, value)));
-        return found;
+    /**
+     * Visits one page of the stored subscriptions whose keys have the prefix.
+     *
+     * @return the key after which the next page begins, or empty at the end
+     */
+    Optional<String> list(
+            String prefix, String after, BiConsumer<String, DurableSubscription> visitor) {
+        return visitPage(
+                prefix,
+                after,
+                (key, json) ->
+                        DurableSubscription.decode(json)
+                                .ifPresent(value -> visitor.accept(key, value)));
+    }
+
+    private Optional<String> visitPage(String prefix, String after, RecordMap.Visitor visitor) {
+        String last = after;
+        for (int i = 0; i < PAGE_RECORDS; i++) {
+            String key = store.map(MAP).keyAfter(last).orElse(null);
+            if (key == null || !key.startsWith(prefix)) {
+                return Optional.empty();
+            }
+            stored(key).ifPresent(json -> visitor.visit(key, json));
+            last = key;
+        }
+        return Optional.of(last);
     }
 
     /**
-     * Returns the current subscriptions, and deletes the expired and the malformed ones. It deletes
-     * none while a member is unreachable, because they may be in use there.
+     * Visits the current subscriptions of one page, and deletes the expired and the malformed ones.
+     * It deletes none while a member is unreachable, because they may be in use there.
+     *
+     * @return the key after which the next page begins, or empty at the end, once the deletions
+     *     have ended
      */
-    List<DurableSubscription> expire() {
+    CompletableFuture<Optional<String>> expire(
+            String after, Consumer<DurableSubscription> remaining) {
         long oldest = context.clock().millis() - expiry().toMillis();
         lastDetached.values().removeIf(millis -> millis < oldest);
-        var remaining = new ArrayList<DurableSubscription>();
         var removals = new ArrayList<String>();
         RecordMap.Visitor visitor =
                 (key, json) -> {
@@ -262,17 +327,19 @@ final class DurableSubscriptions {
                                                     found.lastUsedMillis() >= oldest
                                                             || isExpiryPostponed(found));
                     if (value.isPresent()) {
-                        remaining.add(value.get());
+                        remaining.accept(value.get());
                     } else if (!pending.containsKey(key)) {
                         removals.add(key);
                     }
                 };
-        store.map(MAP).forEach("", visitor);
+        Optional<String> next = visitPage("", after, visitor);
         if (!removals.isEmpty() && store.peerNames().stream().allMatch(store::isSyncedWith)) {
-            // After a failure, the next call finds them again.
-            write(removals, null).thenRunAsync(() -> onExpired(removals.size()), context.loop());
+            // After a failure, the next sweep finds them again.
+            return write(removals, null)
+                    .thenRunAsync(() -> onExpired(removals.size()), context.loop())
+                    .handle((done, failure) -> next);
         }
-        return remaining;
+        return CompletableFuture.completedFuture(next);
     }
 
     /** Restarts the expiry of a detached log's subscriptions, which their readers cannot renew. */
@@ -291,7 +358,7 @@ final class DurableSubscriptions {
     }
 
     /** Stores or deletes records. The future fails with a {@link WampException}. */
-    private CompletableFuture<Void> write(List<String> keys, @Nullable DurableSubscription value) {
+    private CompletableFuture<Void> write(List<String> keys, @Nullable Update value) {
         var commits = new ArrayList<CompletableFuture<Void>>();
         for (String key : keys) {
             // A write that replaces a waiting one shares its result.
@@ -317,22 +384,37 @@ final class DurableSubscriptions {
         }
         waiting.clear();
         runningCommits += groups.size();
-        groups.values().forEach(this::commit);
+        groups.values().forEach(writes -> commit(writes, 1));
     }
 
-    private void commit(Map<String, Write> writes) {
+    /**
+     * Commits unless a change has arrived from another node meanwhile, which would be overwritten.
+     * Further attempts run on the thread of the store.
+     */
+    private void commit(Map<String, Write> writes, int attempt) {
+        var expected = new ArrayList<Change>();
         var changes = new ArrayList<Change>();
-        writes.forEach((key, write) -> changes.add(toChange(key, write.value)));
-        store.commit(changes).whenComplete((done, failure) -> onCommitted(writes, failure));
-    }
-
-    private Change toChange(String key, @Nullable DurableSubscription value) {
-        if (value == null) {
-            return Change.remove(MAP, key);
-        }
-        byte[] record =
-                stored(key).map(value::encodeReplacing).orElseGet(() -> Json.write(value.toJson()));
-        return Change.put(MAP, key, record);
+        writes.forEach(
+                (key, write) -> {
+                    if (write.value == null) {
+                        changes.add(Change.remove(MAP, key));
+                    } else {
+                        byte[] stored = stored(key).orElse(null);
+                        expected.add(new Change(MAP, key, stored));
+                        changes.add(Change.put(MAP, key, write.value.applyTo(stored)));
+                    }
+                });
+        store.compareAndCommit(expected, changes, WriteOrigin.USER)
+                .whenComplete(
+                        (isCommitted, failure) -> {
+                            if (failure != null || isCommitted) {
+                                onCommitted(writes, failure);
+                            } else if (attempt < MAX_COMMIT_ATTEMPTS) {
+                                commit(writes, attempt + 1);
+                            } else {
+                                onCommitted(writes, new ConcurrentModificationException());
+                            }
+                        });
     }
 
     /** Runs on the thread of the store, because that of the logs may have stopped. */

@@ -14,8 +14,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -338,9 +336,21 @@ final class EventLog {
         return !searches.isEmpty();
     }
 
-    /** Returns the lag of the position that is most bytes behind, and reads no other. */
-    Lag greatestLagOf(List<Position> positions) {
-        return lagOf(Collections.max(positions, Comparator.comparingLong(storage::bytesAfter)));
+    /** Returns the position that more bytes follow, without reading a file. */
+    Position furthestBehind(Position a, Position b) {
+        return storage.bytesAfter(a) >= storage.bytesAfter(b) ? a : b;
+    }
+
+    /**
+     * Returns whether a mark gives a gap that no later mark ends, because it names an unknown node
+     * or is ahead of this node's own events. The log must be open.
+     */
+    boolean isImpossible(long origin, Position.Mark mark) {
+        LogStream own = storage.own();
+        return origin == own.id().origin()
+                ? mark.isAfter(new Position.Mark(own.id().epoch(), own.end()))
+                : !storage.origins().contains(origin)
+                        && !context.nodes().members().contains(origin);
     }
 
     Lag lagOf(Position position) {

@@ -9,6 +9,7 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.store.MergeRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.reload.LiveSettings;
@@ -47,6 +48,12 @@ import java.util.stream.Collectors;
 @Component(
         name = EventLogSettings.PID,
         immediate = true,
+        // Without the rule, the latest acknowledgement wins, and a write would make that permanent.
+        reference =
+                @Reference(
+                        name = "mergeRule",
+                        service = MergeRule.class,
+                        target = "(component.name=" + SubscriptionMergeRule.NAME + ")"),
         service = {ManagementProcedures.class, MetricSource.class})
 public final class EventLogComponent implements ManagementProcedures, MetricSource {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogComponent.class);

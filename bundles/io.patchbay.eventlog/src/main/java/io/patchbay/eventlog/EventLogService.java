@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -90,6 +91,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private State state = State.RUNNING;
     private long ticks;
     private @Nullable ListenerRegistration purgeListener;
+    private boolean isSweeping;
 
     /** Guards the following three fields. */
     private final Object inboxLock = new Object();
@@ -302,25 +304,52 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         due.addAll(logs.values());
         declineUnservedFetches();
         metrics.setLogs(logs.values().stream().map(EventLog::status).toList());
-        if (++ticks % TICKS_PER_SWEEP == 0) {
-            sweep();
+        if (++ticks % TICKS_PER_SWEEP == 0 && !isSweeping) {
+            sweep("", new HashMap<>());
         }
     }
 
-    private void sweep() {
+    /** The durable subscriptions of a log that a sweep has seen so far. */
+    private record Tally(long count, Position furthestBehind) {}
+
+    /** Sweeps one page of the durable subscriptions per round. */
+    private void sweep(String after, Map<Long, Tally> tallies) {
+        isSweeping = false; // an exception must not prevent the next sweep
         catalog.ids(true).forEach(id -> subscriptions.postponeExpiry(Keys.ofData(id)));
-        var positions = new HashMap<Long, List<Position>>();
-        for (DurableSubscription subscription : subscriptions.expire()) {
-            Position position = Position.parse(subscription.position());
-            positions.computeIfAbsent(position.log(), log -> new ArrayList<>()).add(position);
+        CompletableFuture<Optional<String>> page =
+                subscriptions.expire(after, subscription -> count(subscription, tallies));
+        isSweeping = true;
+        page.thenAccept(
+                next ->
+                        trySubmit(
+                                next.isPresent()
+                                        ? () -> sweep(next.get(), tallies)
+                                        : () -> endSweep(tallies)));
+    }
+
+    private void count(DurableSubscription subscription, Map<Long, Tally> tallies) {
+        Position position = Position.parse(subscription.position());
+        EventLog log = logsByKey.get(position.log());
+        if (log != null) {
+            tallies.merge(
+                    log.key(),
+                    new Tally(1, position),
+                    (seen, added) ->
+                            new Tally(
+                                    seen.count + 1,
+                                    log.furthestBehind(seen.furthestBehind, position)));
         }
+    }
+
+    private void endSweep(Map<Long, Tally> tallies) {
+        isSweeping = false;
         var lags = new HashMap<LogId, LogMetrics.Subscriptions>();
         for (EventLog log : logs.values()) {
-            List<Position> ofLog = positions.get(log.key());
-            if (ofLog != null) {
+            Tally tally = tallies.get(log.key());
+            if (tally != null) {
                 lags.put(
                         log.id(),
-                        new LogMetrics.Subscriptions(ofLog.size(), log.greatestLagOf(ofLog)));
+                        new LogMetrics.Subscriptions(tally.count, log.lagOf(tally.furthestBehind)));
             }
         }
         metrics.setSubscriptions(lags);
@@ -506,7 +535,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         CompletableFuture<Void> saved =
                 name == null
                         ? CompletableFuture.allOf()
-                        : subscriptions.saveWhenValidated(name, read);
+                        : subscriptions.saveWhenValidated(name, read, log);
         // A failure of either ends the call at once.
         forward(read.result.thenCompose(page -> saved.thenApply(done -> page)), result);
         forward(saved.thenCompose(done -> read.result), result);
@@ -612,23 +641,47 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
             Uri realm, String after, Predicate<DurableSubscription> filter, int limit) {
         return submitRequest(
                 result ->
-                        result.complete(
-                                subscriptionPrefixOf(realm)
-                                        .map(
-                                                prefix ->
-                                                        subscriptionsOf(
-                                                                prefix, after, filter, limit))
-                                        .orElse(List.of())));
+                        subscriptionPrefixOf(realm)
+                                .ifPresentOrElse(
+                                        prefix ->
+                                                list(
+                                                        new Listing(
+                                                                prefix,
+                                                                filter,
+                                                                limit,
+                                                                new ArrayList<>(),
+                                                                result),
+                                                        prefix + after),
+                                        () -> result.complete(List.of())));
     }
 
-    private List<SubscriptionStatus> subscriptionsOf(
-            String prefix, String after, Predicate<DurableSubscription> filter, int limit) {
-        return subscriptions.list(prefix).entrySet().stream()
-                .dropWhile(entry -> entry.getKey().compareTo(prefix + after) <= 0)
-                .filter(entry -> filter.test(entry.getValue()))
-                .limit(limit)
-                .map(entry -> statusOf(entry.getKey().substring(prefix.length()), entry.getValue()))
-                .toList();
+    private record Listing(
+            String prefix,
+            Predicate<DurableSubscription> filter,
+            int limit,
+            List<SubscriptionStatus> found,
+            CompletableFuture<List<SubscriptionStatus>> result) {
+        boolean wantsMore() {
+            return found.size() < limit && !result.isDone();
+        }
+    }
+
+    /** Lists one page of the durable subscriptions per round. */
+    private void list(Listing listing, String after) {
+        BiConsumer<String, DurableSubscription> visitor =
+                (key, subscription) -> {
+                    if (listing.wantsMore() && listing.filter.test(subscription)) {
+                        listing.found.add(
+                                statusOf(key.substring(listing.prefix.length()), subscription));
+                    }
+                };
+        Optional<String> next = subscriptions.list(listing.prefix, after, visitor);
+        if (next.isPresent() && listing.wantsMore()) {
+            // Only a failure completes the request of a further page.
+            forward(submitRequest(page -> list(listing, next.get())), listing.result);
+        } else {
+            listing.result.complete(listing.found);
+        }
     }
 
     private SubscriptionStatus statusOf(String id, DurableSubscription subscription) {

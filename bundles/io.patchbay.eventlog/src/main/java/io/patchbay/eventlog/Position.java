@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,6 +33,10 @@ record Position(long log, SortedMap<Long, Mark> marks) {
          * stream continues it, because the member may have accepted events without recording them.
          */
         static final Mark NOT_RECORDING = new Mark(0, 1);
+
+        boolean isAfter(Mark other) {
+            return epoch == other.epoch ? offset > other.offset : epoch > other.epoch;
+        }
     }
 
     /** Returns the position before all events of a log. */
@@ -98,6 +103,24 @@ record Position(long log, SortedMap<Long, Mark> marks) {
                     return later.epoch == mark.epoch && later.offset > mark.offset ? later : mark;
                 });
         return new Position(log, advanced);
+    }
+
+    /**
+     * Returns the later mark of each origin, or this position if the other belongs to another log.
+     *
+     * @param ignored the marks of the other position that do not count, with their origins
+     */
+    Position merge(Position other, Set<Map.Entry<Long, Mark>> ignored) {
+        if (other.log != log) {
+            return this;
+        }
+        var merged = new TreeMap<>(marks);
+        for (Map.Entry<Long, Mark> mark : other.marks.entrySet()) {
+            if (!ignored.contains(mark)) {
+                merged.merge(mark.getKey(), mark.getValue(), (a, b) -> a.isAfter(b) ? a : b);
+            }
+        }
+        return new Position(log, merged);
     }
 
     /** Returns a copy with {@link Mark#NOT_RECORDING} for the members that have no mark. */

@@ -68,6 +68,11 @@ final class RecordTable implements RecordMap {
     }
 
     @Override
+    public Optional<String> keyAfter(String key) {
+        return Optional.ofNullable(contents.higherKey(key));
+    }
+
+    @Override
     public Set<String> corruptKeys() {
         return Set.copyOf(corruptKeys);
     }

@@ -6,6 +6,7 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.StoreException;
+import io.patchbay.spi.store.WriteOrigin;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,12 +28,29 @@ public final class MemoryStore implements LocalStore {
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final List<RecordObserver> observers = new CopyOnWriteArrayList<>();
     private final Map<Path, List<Change>> backups = new ConcurrentHashMap<>();
+    private final List<Change> racingChanges = new CopyOnWriteArrayList<>();
     private volatile int commits;
     private volatile int restores;
     private volatile Optional<StoreException> failure = Optional.empty();
     private volatile boolean isDiskFull;
     private volatile Optional<String> damage = Optional.empty();
     private volatile Set<String> unreachablePeers = Set.of();
+
+    /**
+     * Simulates a change from another node that arrives just before the next conditional commit.
+     */
+    public void raceWithNextComparison(Change change) {
+        racingChanges.add(change);
+    }
+
+    @Override
+    public CompletionStage<Boolean> compareAndCommit(
+            List<Change> expected, List<Change> changes, WriteOrigin origin) {
+        if (!racingChanges.isEmpty()) {
+            commit(List.of(racingChanges.removeFirst()));
+        }
+        return LocalStore.super.compareAndCommit(expected, changes, origin);
+    }
 
     @Override
     public RecordMap map(String name) {
@@ -225,6 +243,11 @@ public final class MemoryStore implements LocalStore {
                 }
                 visitor.visit(entry.getKey(), entry.getValue().clone());
             }
+        }
+
+        @Override
+        public Optional<String> keyAfter(String key) {
+            return Optional.ofNullable(contents.higherKey(key));
         }
 
         @Override

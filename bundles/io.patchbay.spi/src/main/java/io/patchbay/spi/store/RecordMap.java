@@ -31,6 +31,12 @@ public interface RecordMap {
     void forEach(String prefix, Visitor visitor);
 
     /**
+     * Returns the least key of a readable record that is greater than the given string, or empty.
+     * This allows iterating in steps.
+     */
+    Optional<String> keyAfter(String key);
+
+    /**
      * Returns the keys whose values were found to be corrupt and have not been overwritten or
      * removed since.
      */
