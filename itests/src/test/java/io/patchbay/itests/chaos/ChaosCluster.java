@@ -17,7 +17,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -78,7 +77,7 @@ final class ChaosCluster implements AutoCloseable {
     private final List<CompletableFuture<Void>> activeFaults = new ArrayList<>();
 
     /**
-     * Starts the routers.
+     * Creates the routers without starting them.
      *
      * @param initialBuild the distribution that each router runs until it is upgraded
      */
@@ -96,17 +95,22 @@ final class ChaosCluster implements AutoCloseable {
         Path certificates = certificates(folder.resolve("authority"));
         for (int i = 0; i < count; i++) {
             clocks.add(new SkewedClock(folder.resolve("clock" + i)));
-            routers.add(router(i, initialBuild, folder.resolve("n" + i), certificates));
+            routers.add(createRouter(i, initialBuild, folder.resolve("n" + i), certificates));
         }
+    }
+
+    /** Starts all routers, of which none may be running. */
+    ChaosCluster startAll() {
+        activeFaults.clear();
         for (RouterProcess router : routers) {
             activeFaults.add(CompletableFuture.runAsync(() -> start(router), executor));
         }
-        try {
-            activeFaults.forEach(CompletableFuture::join);
-        } catch (CompletionException e) {
-            close(); // the caller has no handle with which to stop the started routers
-            throw e;
-        }
+        CompletableFuture.allOf(activeFaults.toArray(CompletableFuture<?>[]::new)).join();
+        return this;
+    }
+
+    RouterProcess router(int index) {
+        return routers.get(index);
     }
 
     private static Path certificates(Path folder) throws Exception {
@@ -123,7 +127,7 @@ final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    private RouterProcess router(int index, Path build, Path folder, Path certificates)
+    private RouterProcess createRouter(int index, Path build, Path folder, Path certificates)
             throws IOException {
         var prefix = new ArrayList<>(hosts.commandPrefix(index));
         prefix.addAll(clocks.get(index).commandPrefix());
@@ -457,12 +461,14 @@ final class ChaosCluster implements AutoCloseable {
                         .formatted(workload.pendingCalls(), workload.procedure());
     }
 
-    private static void log(String format, Object... args) {
+    static void log(String format, Object... args) {
         System.out.printf("%tT.%<tL %s%n", System.currentTimeMillis(), format.formatted(args));
     }
 
     @Override
     public void close() {
+        // Closing a running router reads its metrics, which only its own host can reach.
+        routers.stream().filter(RouterProcess::isRunning).forEach(RouterProcess::kill);
         routers.forEach(RouterProcess::close);
     }
 }

@@ -37,10 +37,10 @@ import java.util.stream.IntStream;
  */
 @Tag("extended")
 class ClusterChaosIT {
-    private static final int NODES = Integer.getInteger("chaos.nodes", 3);
+    static final int NODES = Integer.getInteger("chaos.nodes", 3);
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("chaos.seconds", 9));
 
-    private static final long SEED = Long.getLong("chaos.seed", 1986);
+    static final long SEED = Long.getLong("chaos.seed", 1986);
 
     private static final Path INITIAL_BUILD =
             Path.of(
@@ -48,7 +48,7 @@ class ClusterChaosIT {
                             "chaos.previous", System.getProperty("patchbay.distribution")));
 
     /** Generous because the routers share two CPUs with other tests during the build. */
-    private static final Duration RECOVERY_TIMEOUT =
+    static final Duration RECOVERY_TIMEOUT =
             Duration.ofSeconds(Long.getLong("chaos.recovery.seconds", 60));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -65,7 +65,7 @@ class ClusterChaosIT {
                         new ChaosCluster(
                                 hosts, NODES, folder, INITIAL_BUILD, new Random(SEED), history);
                 Workers workers = new Workers();
-                GrantWorkload grants = new GrantWorkload(cluster.addresses());
+                GrantWorkload grants = new GrantWorkload(cluster.startAll().addresses());
                 RevocationWorkload revocations =
                         new RevocationWorkload(cluster.addresses(), violations)) {
             List<String> procedures =
@@ -191,7 +191,7 @@ class ClusterChaosIT {
         };
     }
 
-    private static VirtualHosts hosts() {
+    static VirtualHosts hosts() {
         try {
             SkewedClock.library();
             return VirtualHosts.create(NODES);

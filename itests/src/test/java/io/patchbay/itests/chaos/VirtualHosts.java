@@ -69,6 +69,18 @@ final class VirtualHosts implements AutoCloseable {
         return network + (host + 1);
     }
 
+    /** Returns the address at which the hosts reach the test process. */
+    String ipOfTest() {
+        return network + "254";
+    }
+
+    /** Sends a GET request from a host, and returns the body of a successful response. */
+    String get(int host, String url) throws IOException {
+        return run(
+                "ip netns exec %s curl -sS --fail-with-body --noproxy * -m 10 %s",
+                namespace(host), url);
+    }
+
     InetSocketAddress address(int host, int port) {
         return new InetSocketAddress(ip(host), port);
     }
@@ -132,7 +144,7 @@ final class VirtualHosts implements AutoCloseable {
         }
     }
 
-    private void run(String command, Object... args) throws IOException {
+    private String run(String command, Object... args) throws IOException {
         List<String> commandLine = List.of(command.formatted(args).split(" "));
         Process process = new ProcessBuilder(commandLine).redirectErrorStream(true).start();
         String output =
@@ -141,6 +153,7 @@ final class VirtualHosts implements AutoCloseable {
             if (process.waitFor() != 0) {
                 throw new IOException(String.join(" ", commandLine) + ": " + output);
             }
+            return output;
         } catch (InterruptedException e) {
             throw new UncheckedIOException(new IOException(e));
         }

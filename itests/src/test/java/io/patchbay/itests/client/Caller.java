@@ -2,6 +2,7 @@ package io.patchbay.itests.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -71,6 +72,9 @@ public final class Caller implements AutoCloseable {
     public Response call(String procedure, List<?> args, Map<String, ?> kwargs) throws IOException {
         client.request(Wamp.CALL, Map.of(), procedure, args, kwargs);
         List<Object> message = nextNonEvent();
+        if (message == null) {
+            throw new EOFException("the connection was closed during a call of " + procedure);
+        }
         boolean isError = (long) message.get(0) == Wamp.ERROR;
         int argsIndex = isError ? 5 : 3;
         var response =
