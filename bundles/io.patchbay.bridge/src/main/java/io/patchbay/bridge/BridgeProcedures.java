@@ -145,14 +145,17 @@ final class BridgeProcedures {
                 onMaster(
                                 "bridge.connector.list",
                                 "List the connectors of this node with their settings")
+                        .onNode()
                         .returns(ConnectorView.SCHEMA.list())
                         .route("GET /bridge_connectors")
                         .handledBy(onWorker(call -> result(describeConnectors()))),
                 onMaster("bridge.link.add", "Add a broker link", link)
+                        .replicated()
                         .returns(LINK_DETAILS)
                         .route("POST /bridge_links", 201)
                         .handledBy(onWorker(this::addLink)),
                 onMaster("bridge.link.update", "Replace a broker link", name, link)
+                        .replicated()
                         .returns(LINK_DETAILS)
                         .route("PUT /bridge_links/{link}")
                         .handledBy(onWorker(this::updateLink)),
@@ -160,36 +163,45 @@ final class BridgeProcedures {
                                 "bridge.link.test",
                                 "Connect with a link without storing it; a name alone selects a stored link",
                                 required(LINK, OBJECT))
+                        .onNode()
                         .returns(object("LinkTest").required(STRING, NAME, "result"))
                         .route("POST /services/test_bridge_link")
                         .handledBy(onWorker(this::testLink)),
                 onMaster("bridge.link.remove", "Remove a broker link", name)
+                        .replicated()
                         .route("DELETE /bridge_links/{link}")
                         .handledBy(call -> remove(call, links)),
                 onMaster("bridge.link.get", "Get a broker link", name)
+                        .onNode()
                         .returns(LINK_DETAILS)
                         .route("GET /bridge_links/{link}")
                         .answers(call -> describeLink(requireLink(call))),
                 onMaster("bridge.link.list", "List the broker links")
+                        .onNode()
                         .returns(LINK_DETAILS.list())
                         .route("GET /bridge_links")
                         .answers(call -> specs.links().stream().map(this::describeLink).toList()),
                 onMaster("bridge.add", "Add a mapping", mapping)
+                        .replicated()
                         .returns(MAPPING_SPEC)
                         .route("POST /bridges", 201)
                         .handledBy(onWorker(this::add)),
                 onMaster("bridge.update", "Replace a mapping", name, mapping)
+                        .replicated()
                         .returns(MAPPING_SPEC)
                         .route("PUT /bridges/{mapping}")
                         .handledBy(onWorker(this::update)),
                 onMaster("bridge.remove", "Remove a mapping", name)
+                        .replicated()
                         .route("DELETE /bridges/{mapping}")
                         .handledBy(call -> remove(call, mappings)),
                 onMaster("bridge.get", "Get a mapping", name)
+                        .replicated()
                         .returns(MAPPING_SPEC)
                         .route("GET /bridges/{mapping}")
                         .answers(call -> describeMapping(requireMappingSpec(call))),
                 onMaster("bridge.list", "List the mappings")
+                        .replicated()
                         .returns(MAPPING_SPEC.list())
                         .route("GET /bridges")
                         .answers(
@@ -198,12 +210,15 @@ final class BridgeProcedures {
                                                 .map(this::describeMapping)
                                                 .toList()),
                 onMaster("bridge.pause", "Pause a mapping", name)
+                        .replicated()
                         .route("PUT /bridges/{mapping}/paused")
                         .handledBy(call -> pause(call, true)),
                 onMaster("bridge.resume", "Resume a mapping", name)
+                        .replicated()
                         .route("DELETE /bridges/{mapping}/paused")
                         .handledBy(call -> pause(call, false)),
                 onMaster("bridge.restart", "Restart a mapping on this node", name)
+                        .onNode()
                         .route("POST /bridges/{mapping}/restart")
                         .handledBy(this::restart),
                 onMaster(
@@ -211,14 +226,17 @@ final class BridgeProcedures {
                                 "Reset the offsets of a paused inbound mapping",
                                 name,
                                 required(POSITION, OFFSETS))
+                        .replicated()
                         .returns(OBJECT.list())
                         .route("PUT /bridges/{mapping}/offsets")
                         .handledBy(onWorker(this::resetOffsets)),
                 onMaster("bridge.status", "Get the status of a mapping", optional(NAME, STRING))
+                        .onNode()
                         .returns(STATUS)
                         .route("GET /bridges/{mapping}/status")
                         .answers(this::status),
                 onMaster("bridge.check", "Dry-run a mapping", mapping, optional("sample", OBJECT))
+                        .onNode()
                         .returns(OBJECT)
                         .readOnly()
                         .route("POST /services/check_bridge")
@@ -229,14 +247,17 @@ final class BridgeProcedures {
                                 name,
                                 Parameter.limit(MAX_PAGE_SIZE),
                                 keyword("after", INTEGER))
+                        .onNode()
                         .returns(DEAD_LETTER.list())
                         .route("GET /bridges/{mapping}/dead_letters")
                         .handledBy(this::listDeadLetters),
                 onMaster("bridge.dead_letter.replay", "Replay and count dead letters", name, ids)
+                        .onNode()
                         .returns(INTEGER)
                         .route("POST /bridges/{mapping}/dead_letters")
                         .handledBy(this::replay),
                 onMaster("bridge.dead_letter.purge", "Purge and count dead letters", name, ids)
+                        .onNode()
                         .returns(INTEGER)
                         .route("DELETE /bridges/{mapping}/dead_letters")
                         .handledBy(this::purge));

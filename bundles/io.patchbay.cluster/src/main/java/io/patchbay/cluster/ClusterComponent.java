@@ -57,11 +57,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 
 /** The Declarative Services component that implements {@link Cluster} for the local node. */
 @Component(
@@ -511,6 +513,14 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 .mapToInt(NodeLink::version)
                 .min()
                 .orElse(ProtocolVersions.SUPPORTED.newest());
+    }
+
+    @Override
+    public Set<String> unreachableNodeNames() {
+        Set<String> names =
+                links().stream().map(NodeLink::name).collect(Collectors.toCollection(TreeSet::new));
+        reachableNodes().forEach(node -> names.remove(node.name()));
+        return names;
     }
 
     @Override

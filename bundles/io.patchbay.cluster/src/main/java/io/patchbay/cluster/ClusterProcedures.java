@@ -96,21 +96,26 @@ public final class ClusterProcedures implements ManagementProcedures {
     public Collection<ManagementProcedure> procedures() {
         return List.of(
                 onMaster("cluster.members", "List the reachable nodes, including this one")
+                        .onNode()
                         .returns(STRING.list())
                         .route("GET /cluster/members")
                         .answers(call -> members()),
                 onMaster("cluster.info", "Get the cluster status of this node")
+                        .onNode()
                         .returns(INFO)
                         .route("GET /cluster")
                         .answers(call -> info()),
                 onMaster("cluster.connections", "List the connections to other nodes")
+                        .onNode()
                         .returns(CONNECTION.list())
                         .route("GET /cluster/connections")
                         .answers(call -> connections()),
                 onMaster("cluster.join", "Join the cluster of a node", required(ADDRESS, STRING))
+                        .onNode()
                         .route("POST /cluster/members")
                         .runs(this::join),
                 onMaster("cluster.leave", "Leave the cluster", keyword(FORCE, BOOLEAN))
+                        .onNode()
                         .route("POST /services/leave_cluster")
                         .runs(this::leave),
                 onMaster(
@@ -118,6 +123,7 @@ public final class ClusterProcedures implements ManagementProcedures {
                                 "Remove a dead node from the cluster",
                                 required(NAME, STRING),
                                 keyword(FORCE, BOOLEAN))
+                        .replicated()
                         .route("DELETE /cluster/members/{node}")
                         .runs(this::forget));
     }

@@ -81,13 +81,16 @@ final class ContractProcedures {
                                 "interface.load",
                                 "Load or replace an interface document",
                                 required(DOCUMENT, INTERFACE))
+                        .replicated()
                         .route("POST /interfaces", 204)
                         .runs(call -> catalog.load(call.dictArg(DOCUMENT))),
                 onMaster("interface.list", "List the interface documents")
+                        .replicated()
                         .returns(INTERFACE.list())
                         .route("GET /interfaces")
                         .answers(call -> List.copyOf(catalog.sources().values())),
                 onMaster("interface.get", "Get an interface document", required(ID, STRING))
+                        .replicated()
                         .returns(INTERFACE)
                         .route("GET /interfaces/{interface}")
                         .answers(call -> source(call.stringArg(ID))),
@@ -95,13 +98,16 @@ final class ContractProcedures {
                                 "interface.delete",
                                 "Delete an interface document and its contracts",
                                 required(ID, STRING))
+                        .replicated()
                         .route("DELETE /interfaces/{interface}", 204)
                         .runs(call -> catalog.delete(call.stringArg(ID))),
                 inRealm("contract.list", "List the contracts", Parameter.SEARCH)
+                        .onNode()
                         .returns(STATUS.list())
                         .route("GET /realms/{realm}/contracts")
                         .answers(this::list),
                 inRealm("contract.asyncapi", "Export the contracts as an AsyncAPI document")
+                        .replicated()
                         .returns(OBJECT)
                         .route("GET /realms/{realm}/contracts/asyncapi")
                         .answers(
@@ -109,6 +115,7 @@ final class ContractProcedures {
                                         AsyncApiExport.of(
                                                 call.realm(), catalog.require(call.realm()))),
                 inRealm("contract.schema", "Export the contracts as one schema for type generators")
+                        .replicated()
                         .returns(OBJECT)
                         .route("GET /realms/{realm}/contracts/schema")
                         .answers(call -> TypeSchemaExport.of(catalog.require(call.realm()))));

@@ -54,6 +54,7 @@ final class ReflectionProcedures {
                                     prefix + ".list",
                                     "List the described " + noun + "s that the caller may use",
                                     optional(REALM, STRING))
+                            .replicated()
                             .returns(STRING.list())
                             .readOnly()
                             .answers(call -> list(call, kind)));
@@ -63,6 +64,7 @@ final class ReflectionProcedures {
                                     "Get the contract of one " + noun,
                                     required(URI, STRING),
                                     optional(URI_AFTER_REALM, STRING))
+                            .replicated()
                             .returns(ContractProcedures.CONTRACT)
                             .readOnly()
                             .answers(call -> describe(call, kind)));

@@ -93,42 +93,51 @@ record DeployerProcedures(
         Parameter jar = required("jar", binary("application/java-archive"));
         return List.of(
                 onMaster("bundle.list", "List the bundles and jars of this node")
+                        .onNode()
                         .returns(BUNDLES)
                         .route("GET /bundles")
                         .handledBy(blocking(call -> toJson(deployer.status()))),
                 onMaster("bundle.get", "List the versions of a bundle", name)
+                        .onNode()
                         .returns(BUNDLES)
                         .route("GET /bundles/{bundle}")
                         .handledBy(blocking(call -> toJson(find(call.stringArg("name"))))),
                 onMaster("bundle.install", "Install or update a bundle", jar)
+                        .onNode()
                         .returns(BUNDLES)
                         .requires(Action.DEPLOY)
                         .maxBodyBytes(48 << 20)
                         .route("POST /bundles")
                         .handledBy(blocking(this::install)),
                 onMaster("bundle.remove", "Remove the deployed jars of a bundle", name)
+                        .onNode()
                         .returns(BUNDLES)
                         .requires(Action.DEPLOY)
                         .route("DELETE /bundles/{bundle}")
                         .handledBy(blocking(this::remove)),
                 onMaster("bundle.rollback", "Restore the previous version of a bundle", name)
+                        .onNode()
                         .returns(BUNDLES)
                         .requires(Action.DEPLOY)
                         .route("POST /bundles/{bundle}/rollback")
                         .handledBy(blocking(this::rollBack)),
                 onMaster("cluster.bundle.list", "Compare the bundles of the nodes")
+                        .replicated()
                         .returns(COMPARISON)
                         .route("GET /cluster/bundles")
                         .handledBy(blocking(call -> clusterComparison.get())),
                 onMaster("feature.list", "List the features")
+                        .onNode()
                         .returns(FEATURE.list())
                         .route("GET /features")
                         .handledBy(blocking(call -> features())),
                 onMaster("feature.install", "Install a feature", name)
+                        .onNode()
                         .returns(FEATURE_CHANGE)
                         .route("PUT /features/{feature}")
                         .handledBy(blocking(call -> setFeature(call, true))),
                 onMaster("feature.uninstall", "Uninstall a feature", name, keyword(FORCE, BOOLEAN))
+                        .onNode()
                         .returns(FEATURE_CHANGE)
                         .route("DELETE /features/{feature}")
                         .handledBy(blocking(call -> setFeature(call, false))));

@@ -62,6 +62,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
     public Collection<ManagementProcedure> procedures() {
         return List.of(
                 inRealm("history.list", "List this node's copies of the event logs")
+                        .onNode()
                         .returns(LOG.list())
                         .route("GET /realms/{realm}/history")
                         .runs(
@@ -83,6 +84,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                                 Parameter.SEARCH,
                                 Parameter.LIMIT,
                                 Parameter.keyword("after", STRING))
+                        .replicated()
                         .returns(SUBSCRIPTION.list())
                         .route("GET /realms/{realm}/durable_subscriptions")
                         .handledBy(this::listSubscriptions),
@@ -90,6 +92,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                                 "history.subscription.delete",
                                 "Delete a durable subscription",
                                 Parameter.required("id", STRING))
+                        .replicated()
                         .route("DELETE /realms/{realm}/durable_subscriptions/{id}", 204)
                         .runs(this::deleteSubscription));
     }

@@ -75,6 +75,7 @@ public final class HealthProcedures implements ManagementProcedures {
                                 "cluster.health",
                                 "Get the problems and some metrics of all nodes",
                                 keyword(METRICS, STRING.describedAs("Comma-separated names")))
+                        .replicated()
                         .returns(
                                 Schema.object("ClusterHealth")
                                         .required(Schema.mapOf(node), NODES)

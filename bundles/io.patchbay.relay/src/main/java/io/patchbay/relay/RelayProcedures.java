@@ -44,20 +44,25 @@ record RelayProcedures(
         Parameter spec = required(SPEC, OBJECT);
         return List.of(
                 onMaster("router.bridge.add", "Add a relay", spec, keyword("autostart", BOOLEAN))
+                        .replicated()
                         .returns(OBJECT)
                         .runs(this::add),
                 onMaster("router.bridge.check_spec", "Validate a relay's specification", spec)
+                        .replicated()
                         .returns(OBJECT)
                         .readOnly()
                         .answers(call -> redact(read(call.dictArg(SPEC)))),
                 onMaster("router.bridge.update", "Replace and restart a relay", name, spec)
+                        .replicated()
                         .returns(OBJECT)
                         .runs(this::update),
                 onMaster("router.bridge.get", "Get a relay's specification with its defaults", name)
+                        .replicated()
                         .returns(OBJECT)
                         .readOnly()
                         .answers(call -> redact(requireSpec(call))),
                 onMaster("router.bridge.list", "List the relays' specifications")
+                        .replicated()
                         .returns(OBJECT.list())
                         .readOnly()
                         .answers(
@@ -66,14 +71,18 @@ record RelayProcedures(
                                                 .map(RelayProcedures::redact)
                                                 .toList()),
                 onMaster("router.bridge.status", "Get the relays' status", optional(NAME, STRING))
+                        .onNode()
                         .returns(OBJECT)
                         .readOnly()
                         .answers(this::status),
                 onMaster("router.bridge.start", "Enable a relay", name)
+                        .replicated()
                         .runs(call -> setEnabled(call, true)),
                 onMaster("router.bridge.stop", "Disable a relay", name)
+                        .replicated()
                         .runs(call -> setEnabled(call, false)),
                 onMaster("router.bridge.remove", "Remove a relay", name)
+                        .replicated()
                         .runs(call -> apply(specs.remove(store, call.stringArg(NAME)))));
     }
 

@@ -117,14 +117,17 @@ public final class BackupProcedures implements ManagementProcedures {
                         .optional(BOOLEAN, "encrypted");
         return List.of(
                 onMaster("backup.create", "Start a backup of the store", optional("info", location))
+                        .onNode()
                         .returns(status)
                         .route("POST /services/create_backup")
                         .answers(this::create),
                 onMaster("backup.restore", "Start to restore a backup", required("info", file))
+                        .onNode()
                         .returns(status)
                         .route("POST /services/restore_backup")
                         .answers(this::restore),
                 onMaster("backup.status", "Get the status of a backup", optional("info", file))
+                        .onNode()
                         .returns(status)
                         .route("GET /services/backup_status")
                         .answers(this::status));

@@ -88,6 +88,7 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                                 START,
                                 "Start to trace the messages of a user, session or URI",
                                 required("data", REQUEST))
+                        .replicated()
                         .returns(
                                 Rows.resultType("Trace")
                                         .required(STRING, ID)
@@ -95,6 +96,7 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                         .route("POST /realms/{realm}/traces", 201)
                         .runs(this::start),
                 inRealm(READ, "Read the steps of a trace", id, keyword(AFTER, STRING))
+                        .replicated()
                         .returns(
                                 Rows.resultType("TracePage")
                                         .required(STEP.list(), STEPS)
@@ -104,6 +106,7 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                         .route("GET /realms/{realm}/traces/{id}")
                         .runs(this::read),
                 inRealm(STOP, "Stop a trace, and return what it has traced", id)
+                        .replicated()
                         .returns(
                                 Rows.resultType("StoppedTrace")
                                         .required(STRING, "uri")

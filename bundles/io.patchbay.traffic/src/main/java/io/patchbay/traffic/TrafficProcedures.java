@@ -40,11 +40,13 @@ record TrafficProcedures(NodeTraffic node, ClusterQueries cluster) {
             Parameter[] parameters = report.parameters().toArray(Parameter[]::new);
             procedures.add(
                     inRealm(ofRealm(report), report.summary(), parameters)
+                            .replicated()
                             .returns(report.resultType())
                             .route("GET /realms/{realm}/traffic" + report.path())
                             .runs(call -> run(call, report, ofRealm(report))));
             procedures.add(
                     onMaster(ofAllRealms(report), report.summary() + " of all realms", parameters)
+                            .replicated()
                             .returns(report.resultType())
                             .route("GET /traffic" + report.path())
                             .runs(call -> run(call, report, ofAllRealms(report))));
@@ -55,6 +57,7 @@ record TrafficProcedures(NodeTraffic node, ClusterQueries cluster) {
                                 GET_SESSION,
                                 "Get the traffic, subscriptions and registrations of a session",
                                 required(SESSION, INTEGER))
+                        .replicated()
                         .returns(
                                 SessionReport.ROW
                                         .extend("SessionActivity")

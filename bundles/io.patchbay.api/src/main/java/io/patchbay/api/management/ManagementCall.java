@@ -44,6 +44,20 @@ public record ManagementCall(
         return "ManagementCall[realm=" + realm + "]";
     }
 
+    /** Returns a copy in which a positional argument has another value. */
+    public ManagementCall withArgument(String name, Object value) {
+        var changed = new LinkedHashMap<>(arguments);
+        changed.put(name, value);
+        return new ManagementCall(caller, realm, changed, keywords);
+    }
+
+    /** Returns a copy in which a keyword argument has another value, or is omitted for null. */
+    public ManagementCall withKeyword(String name, @Nullable Object value) {
+        var changed = new LinkedHashMap<>(keywords);
+        changed.compute(name, (key, previous) -> value);
+        return new ManagementCall(caller, realm, arguments, changed);
+    }
+
     /** Returns whether the caller is the user of the target realm with this canonical name. */
     public boolean isCaller(String username) {
         return caller.identity().authprovider().equals(Identity.REALM_USER)

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 public record ManagementOperation(
         String name,
         Scope scope,
+        Subject subject,
         String summary,
         List<Parameter> parameters,
         @Nullable Schema result,
@@ -31,6 +32,12 @@ public record ManagementOperation(
         @Nullable Action permission,
         int maxBodyBytes,
         List<Route> routes) {
+
+    /** The keyword argument that selects the node on which an operation runs. */
+    public static final String NODE = "node";
+
+    /** The value of {@link #NODE} that selects all members of the cluster. */
+    public static final String ALL_NODES = "*";
 
     /** The start of the only names that are complete URIs, which the WAMP specification defines. */
     public static final String REFLECTION_PREFIX = "wamp.reflection.";
@@ -50,6 +57,33 @@ public record ManagementOperation(
         REALM,
         /** Acts on the whole router. Open only to non-anonymous sessions of the master realm. */
         MASTER
+    }
+
+    /** Where the data of an operation is, which decides the nodes that run it. */
+    public enum Subject {
+        /** Not declared. The operation runs on the called node. Only for plug-ins. */
+        UNSPECIFIED,
+
+        /** The same through every node, so the operation runs on the called one. */
+        REPLICATED,
+
+        /**
+         * Belongs to a node. The operation runs on the called node, or on the one that the keyword
+         * argument {@code node} names. If it is read-only, {@code *} selects all nodes, and the
+         * result is {@link NodeResults#rows}.
+         */
+        NODE,
+
+        /**
+         * Each node has a part. The operation runs on all nodes, or on the one that the keyword
+         * argument {@code node} names, and a {@link NodeAggregator} builds the result.
+         */
+        EVERY_NODE;
+
+        /** Returns whether the operation has the keyword argument {@code node}. */
+        public boolean belongsToNode() {
+            return this == NODE || this == EVERY_NODE;
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.patchbay.api.management;
 
 import io.patchbay.api.management.ManagementOperation.Route;
 import io.patchbay.api.management.ManagementOperation.Scope;
+import io.patchbay.api.management.ManagementOperation.Subject;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Session;
 import io.patchbay.wamp.MatchPolicy;
@@ -24,12 +25,22 @@ import java.util.function.Function;
  *
  * <pre>
  * inRealm("weather.get", "Get the weather of a place", required("place", STRING))
+ *         .replicated()
  *         .returns(STRING)
  *         .route("GET /realms/{realm}/weather/{place}")
  *         .answers(call -&gt; "sunny in " + call.stringArg("place"))
  * </pre>
+ *
+ * @param handler runs the operation on one node
+ * @param aggregator combines the results of several nodes
  */
-public record ManagementProcedure(ManagementOperation operation, Handler handler) {
+public record ManagementProcedure(
+        ManagementOperation operation, Handler handler, NodeAggregator aggregator) {
+
+    /** Creates a procedure with the aggregator {@link NodeAggregator#ROWS}. */
+    public ManagementProcedure(ManagementOperation operation, Handler handler) {
+        this(operation, handler, NodeAggregator.ROWS);
+    }
 
     /** The implementation of a management procedure. */
     @ConsumerType
@@ -73,12 +84,39 @@ public record ManagementProcedure(ManagementOperation operation, Handler handler
         private boolean isReadOnly;
         private @Nullable Action permission;
         private int maxBodyBytes;
+        private Subject subject = Subject.UNSPECIFIED;
+        private NodeAggregator aggregator = NodeAggregator.ROWS;
 
         private Builder(String name, Scope scope, String summary, Parameter... parameters) {
             this.name = name;
             this.scope = scope;
             this.summary = summary;
             this.parameters = List.of(parameters);
+        }
+
+        /** Declares {@link Subject#REPLICATED}. */
+        public Builder replicated() {
+            subject = Subject.REPLICATED;
+            return this;
+        }
+
+        /**
+         * Declares {@link Subject#NODE}. If a call comes from another node, its caller is not a
+         * session of this node, and has only its permissions on the URI of the operation.
+         */
+        public Builder onNode() {
+            subject = Subject.NODE;
+            return this;
+        }
+
+        /**
+         * Declares {@link Subject#EVERY_NODE}. The handler is called as for {@link #onNode}, and
+         * the declared result is that of the aggregator.
+         */
+        public Builder onEveryNode(NodeAggregator nodeAggregator) {
+            subject = Subject.EVERY_NODE;
+            aggregator = nodeAggregator;
+            return this;
         }
 
         /** Declares the type of the result. */
@@ -163,8 +201,9 @@ public record ManagementProcedure(ManagementOperation operation, Handler handler
                     new ManagementOperation(
                             name,
                             scope,
+                            subject,
                             summary,
-                            parameters,
+                            allParameters(),
                             result,
                             isResultOptional,
                             isReadOnly || hasOnlyGetRoutes(),
@@ -176,7 +215,22 @@ public record ManagementProcedure(ManagementOperation operation, Handler handler
                     call -> {
                         checkPermission(operation, call.caller());
                         return handler.handle(call);
-                    });
+                    },
+                    aggregator);
+        }
+
+        private List<Parameter> allParameters() {
+            var all = new ArrayList<>(parameters);
+            if (subject.belongsToNode()) {
+                String description =
+                        subject == Subject.NODE
+                                ? "The node, by default the called one"
+                                : "The node, by default all";
+                all.add(
+                        Parameter.keyword(
+                                ManagementOperation.NODE, Schema.STRING.describedAs(description)));
+            }
+            return all;
         }
 
         private boolean hasOnlyGetRoutes() {

@@ -24,13 +24,16 @@ record TokenProcedures(OAuthTokenIssuer tokens) {
         Parameter token = required("token", STRING);
         return List.of(
                 inRealm("oauth2.token.get", "Look up a refresh token", client, token)
+                        .replicated()
                         .returns(OBJECT)
                         .readOnly()
                         .runs(this::get),
                 inRealm("oauth2.token.refresh", "Exchange a refresh token", client, token)
+                        .replicated()
                         .returns(OBJECT)
                         .runs(this::refresh),
                 inRealm("oauth2.token.revoke", "Revoke a refresh token", client, token)
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .handledBy(reporting(this::revoke)),
                 inRealm(
@@ -38,6 +41,7 @@ record TokenProcedures(OAuthTokenIssuer tokens) {
                                 "Revoke a user's tokens for a client",
                                 client,
                                 required("authid", STRING))
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .handledBy(reporting(this::revokeAll)));
     }

@@ -55,16 +55,20 @@ public record TicketProcedures(TicketIssuer tickets) {
                                 keyword("client_id", STRING),
                                 keyword("device_id", STRING),
                                 keyword("client_ticket", STRING))
+                        .replicated()
                         .returns(ISSUED)
                         .handledBy(this::issue),
                 inRealm("ticket.verify", "Get the claims of a valid ticket", ticket)
+                        .replicated()
                         .returns(OBJECT)
                         .readOnly()
                         .runs(call -> requireValidTicket(call).thenApply(Ticket::claims)),
                 inRealm("ticket.revoke", "Revoke a ticket", ticket)
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .handledBy(reporting(this::revoke)),
                 inRealm("ticket.revoke_all", "Revoke a user's tickets", required("authid", STRING))
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .handledBy(reporting(this::revokeAll)));
     }

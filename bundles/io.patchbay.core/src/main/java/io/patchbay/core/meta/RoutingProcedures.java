@@ -94,58 +94,72 @@ public final class RoutingProcedures implements ManagementProcedures {
         Parameter procedure = optional("procedure", anyOf(INTEGER, STRING));
         return List.of(
                 ofSession("session.self", "Get the caller's session")
+                        .replicated()
                         .returns(OBJECT)
                         .readOnly()
                         .answers(this::self),
                 inRealm("session.list", "List the sessions, sorted by ID", LIMIT, after, SEARCH)
+                        .replicated()
                         .returns(SESSION.list())
                         .route("GET /realms/{realm}/sessions")
                         .handledBy(call -> sessions(call).list()),
                 inRealm("session.summary", "Count the sessions")
+                        .replicated()
                         .returns(object("SessionSummary").required(INTEGER, "sessions"))
                         .route("GET /realms/{realm}/sessions_summary")
                         .handledBy(call -> sessions(call).summary()),
                 inRealm("session.get", "Get all details of a session", session)
+                        .replicated()
                         .returns(SESSION)
                         .route("GET /realms/{realm}/sessions/{session}")
                         .handledBy(call -> sessions(call).get()),
                 inRealm("session.kill", "Kill a session", session, keyword("message", STRING))
+                        .replicated()
                         .route("DELETE /realms/{realm}/sessions/{session}")
                         .handledBy(call -> sessions(call).kill()),
                 inRealm("quota.usage", "Get the quotas of a realm and their usage on this node")
+                        .onNode()
                         .returns(QUOTA_USAGE)
                         .route("GET /realms/{realm}/quota_usage")
                         .answers(this::quotaUsage),
                 inRealm("registration.list", "List the registrations", LIMIT, after, SEARCH)
+                        .replicated()
                         .returns(REGISTRATION.list())
                         .route("GET /realms/{realm}/registrations")
                         .handledBy(call -> views(call).registrations()),
                 inRealm("registration.get", "Get a registration", registration)
+                        .replicated()
                         .returns(REGISTRATION)
                         .route("GET /realms/{realm}/registrations/{registration}")
                         .handledBy(call -> views(call).registration()),
                 inRealm("registration.summary", "Count the registrations")
+                        .replicated()
                         .returns(REGISTRATION_SUMMARY)
                         .route("GET /realms/{realm}/registrations_summary")
                         .handledBy(call -> views(call).registrationSummary()),
                 inRealm("registration.callee.list", "List the callees", procedure, LIMIT)
+                        .replicated()
                         .returns(CALLEE.list())
                         .route("GET /realms/{realm}/callees")
                         .route("GET /realms/{realm}/registrations/{registration}/callees")
                         .handledBy(call -> views(call).callees()),
                 inRealm("registration.callee.get", "Get a callee's registrations", session, LIMIT)
+                        .replicated()
                         .returns(CALLEE)
                         .route("GET /realms/{realm}/callees/{session}")
                         .handledBy(call -> views(call).callee()),
                 inRealm("subscription.list", "List the subscriptions", LIMIT, after, SEARCH)
+                        .replicated()
                         .returns(SUBSCRIPTION.list())
                         .route("GET /realms/{realm}/subscriptions")
                         .handledBy(call -> views(call).subscriptions()),
                 inRealm("subscription.get", "Get a subscription", subscription)
+                        .replicated()
                         .returns(SUBSCRIPTION)
                         .route("GET /realms/{realm}/subscriptions/{subscription}")
                         .handledBy(call -> views(call).subscription()),
                 inRealm("subscription.summary", "Count the subscriptions")
+                        .replicated()
                         .returns(SUBSCRIPTION_SUMMARY)
                         .route("GET /realms/{realm}/subscriptions_summary")
                         .handledBy(call -> views(call).subscriptionSummary()));

@@ -175,17 +175,21 @@ public final class RpcGateway implements ManagementProcedures {
         Parameter data = required(DATA, OBJECT);
         return List.of(
                 onMaster("rpc_gateway.service.load", "Add or replace an HTTP service", name, data)
+                        .replicated()
                         .handledBy(this::load),
                 onMaster("rpc_gateway.service.get", "Get an HTTP service", name)
+                        .replicated()
                         .returns(OBJECT)
                         .readOnly()
                         .handledBy(this::get),
                 onMaster("rpc_gateway.service.list", "List the HTTP services")
+                        .replicated()
                         .returns(
                                 object().required(STRING, NAME).required(BOOLEAN, "running").list())
                         .readOnly()
                         .handledBy(this::list),
                 onMaster("rpc_gateway.service.delete", "Delete an HTTP service", name)
+                        .replicated()
                         .handledBy(this::delete));
     }
 

@@ -118,12 +118,14 @@ final class ApiManagementProcedures {
         Parameter spec = required(SPEC, anyOf(API_SPEC, OPENAPI, binary("application/yaml")));
         return List.of(
                 onMaster(PREFIX + "load", "Load an API", spec, keyword(DETAILS, BOOLEAN))
+                        .replicated()
                         .mayReturn(API_REVISION)
                         .maxBodyBytes(MAX_DOCUMENT_BYTES)
                         .route("POST /api_specs", 201)
                         .route("POST /services/load_api_spec")
                         .handledBy(queued(this::load)),
                 onMaster(PREFIX + "validate", "Validate an API without loading it", spec)
+                        .replicated()
                         .returns(VALIDATION)
                         .readOnly()
                         .maxBodyBytes(MAX_DOCUMENT_BYTES)
@@ -133,38 +135,47 @@ final class ApiManagementProcedures {
                                 PREFIX + "request",
                                 "Send a test request to the APIs of this node",
                                 required(REQUEST, TrialExchange.REQUEST))
+                        .onNode()
                         .returns(TrialExchange.RESPONSE)
                         .route("POST /services/send_api_request")
                         .handledBy(this::sendRequest),
                 onMaster(PREFIX + "get", "Get the specification of an API", id)
+                        .replicated()
                         .returns(API_SPEC)
                         .route("GET /api_specs/{api}")
                         .handledBy(queued(this::get)),
                 onMaster(PREFIX + "info", "Get the current revision and status of an API", id)
+                        .onNode()
                         .returns(API_REVISION)
                         .route("GET /api_specs/{api}/info")
                         .handledBy(queued(this::info)),
                 onMaster(PREFIX + "openapi", "Export an API", id, optional(VERSION, STRING))
+                        .replicated()
                         .returns(OPENAPI)
                         .route("GET /api_specs/{api}/openapi")
                         .handledBy(queued(this::exportOpenApi)),
                 onMaster(PREFIX + "list", "List the specifications of all APIs")
+                        .replicated()
                         .returns(API_SPEC.list())
                         .route("GET /api_specs")
                         .handledBy(queued(this::list)),
                 onMaster(PREFIX + "status", "List the revision and status of all APIs")
+                        .onNode()
                         .returns(API_REVISION.list())
                         .readOnly()
                         .handledBy(queued(this::status)),
                 onMaster(PREFIX + "delete", "Delete an API, if it exists", id)
+                        .replicated()
                         .returns(enumOf("ok"))
                         .route("DELETE /api_specs/{api}", 204)
                         .handledBy(queued(this::delete)),
                 onMaster(PREFIX + "history", "List an API's last 20 revisions, newest first", id)
+                        .replicated()
                         .returns(API_REVISION.list())
                         .route("GET /api_specs/{api}/history")
                         .handledBy(queued(this::history)),
                 onMaster(PREFIX + "rollback", "Reload a revision", id, required(REVISION, INTEGER))
+                        .replicated()
                         .returns(API_REVISION)
                         .route("PUT /api_specs/{api}/revision/{revision}")
                         .handledBy(queued(this::rollback)));

@@ -85,17 +85,27 @@ final class AuditLog {
         }
     }
 
-    /** Logs a completed call. The failure is {@code null} on success. */
+    /**
+     * Logs a completed call. The failure is {@code null} on success.
+     *
+     * @param isPartial whether the call took effect on only some nodes, even if it has failed
+     */
     void logCompleted(
             ManagementOperation operation,
             ManagementCall call,
             @Nullable Payload result,
-            @Nullable Throwable failure) {
+            @Nullable Throwable failure,
+            boolean isPartial) {
         if (operation.isReadOnly()) {
             return;
         }
         var target = new LinkedHashMap<String, Object>();
         target.put("target_realm", abbreviate(call.realm().toString()));
+        if (call.caller() instanceof ForwardedCaller forwarded) {
+            target.put("via", forwarded.via());
+        } else if (call.keywords().get(ManagementOperation.NODE) instanceof String node) {
+            target.put("target_node", abbreviate(node));
+        }
         new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(target, name, value));
         if (result != null
                 && DESCRIBED_BY_RESULT.contains(operation.name())
@@ -104,8 +114,8 @@ final class AuditLog {
                     (key, value) ->
                             addIfIdentifying(target::putIfAbsent, String.valueOf(key), value));
         }
-        if (failure == null) {
-            write(operation, call.caller(), target, outcome(result));
+        if (failure == null || isPartial) {
+            write(operation, call.caller(), target, isPartial ? "partial" : outcome(result));
         } else {
             failureLog.managementCallFailed(
                     call.caller(), operation.uri(), target, reason(failure));

@@ -82,6 +82,7 @@ public final class AuditLogProcedures implements ManagementProcedures {
                                 "List the latest entries of the audit logs of all nodes",
                                 Parameter.limit(MAX_LIMIT),
                                 Parameter.SEARCH)
+                        .replicated()
                         .returns(
                                 Schema.object("AuditEntries")
                                         .required(entry.list(), ENTRIES)

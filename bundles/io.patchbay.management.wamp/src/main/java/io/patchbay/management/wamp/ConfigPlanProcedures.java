@@ -48,10 +48,12 @@ public final class ConfigPlanProcedures implements ManagementProcedures {
     public Collection<ManagementProcedure> procedures() {
         return List.of(
                 onMaster("config.plan.list", "List the edits of files that wait for confirmation")
+                        .onNode()
                         .returns(FILE_PLAN.list())
                         .route("GET /config_plans")
                         .runs(call -> CompletableFuture.supplyAsync(this::list, BLOCKING)),
                 onMaster("config.plan.apply", "Confirm the edit of a file", required(PLAN, STRING))
+                        .onNode()
                         .route("POST /config_plans/{plan}/apply")
                         .runs(call -> CompletableFuture.runAsync(() -> apply(call), BLOCKING)));
     }

@@ -68,6 +68,7 @@ public final class LogLevelProcedures implements ManagementProcedures {
         Schema entry = object("LogLevel").required(STRING, LOGGER).required(level, LEVEL);
         return List.of(
                 onMaster("log.level.list", "List the loggers that have a level")
+                        .onNode()
                         .returns(entry.list())
                         .route("GET /log_levels")
                         .handledBy(this::list),
@@ -76,10 +77,12 @@ public final class LogLevelProcedures implements ManagementProcedures {
                                 "Set a log level until this node restarts",
                                 logger,
                                 required(LEVEL, level))
+                        .onNode()
                         .returns(entry)
                         .route("PUT /log_levels/{logger}")
                         .answers(this::set),
                 onMaster("log.level.reset", "Restore the configured log level", logger)
+                        .onNode()
                         .route("DELETE /log_levels/{logger}")
                         .runs(
                                 call ->

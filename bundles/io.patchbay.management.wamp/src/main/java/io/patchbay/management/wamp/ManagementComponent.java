@@ -6,6 +6,8 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.management.ManagementCatalog;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Dict;
@@ -21,6 +23,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,10 +57,18 @@ public final class ManagementComponent implements ManagementEvents {
     private final ListenerRegistration registration;
     private List<ServiceRegistration<?>> services = List.of();
 
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Cluster cluster;
+
     @Activate
     public ManagementComponent(@Reference LocalSessions sessions) {
         this.sessions = sessions;
-        this.dispatcher = new ManagementDispatcher(sessions, registry, worker);
+        this.dispatcher =
+                new ManagementDispatcher(
+                        sessions, registry, worker, () -> Optional.ofNullable(cluster));
         this.registration =
                 sessions.watch(
                         new LocalSessions.RealmListener() {
@@ -82,6 +93,7 @@ public final class ManagementComponent implements ManagementEvents {
         services =
                 List.of(
                         bundle.registerService(ManagementCatalog.class, registry, null),
+                        bundle.registerService(ClusterProtocol.class, dispatcher.protocol(), null),
                         bundle.registerService(ManagementEvents.class, this, null));
     }
 

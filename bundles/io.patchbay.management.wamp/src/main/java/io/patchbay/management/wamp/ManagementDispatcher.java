@@ -8,6 +8,8 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.memory.NodeMemory;
@@ -27,8 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Dispatches calls that the realm has authorized to their management procedures. Thread-safe. */
 final class ManagementDispatcher {
@@ -47,6 +51,7 @@ final class ManagementDispatcher {
     private final LocalSessions sessions;
     private final ProcedureRegistry registry;
     private final Worker worker;
+    private final NodeCalls nodes;
     private final SecurityEventLog securityLog = new SecurityEventLog();
     private final AuditLog auditLog = new AuditLog(securityLog);
 
@@ -62,10 +67,52 @@ final class ManagementDispatcher {
         CompletionStage<Void> submit(Uri realm, Object client, long bytes, Runnable work);
     }
 
-    ManagementDispatcher(LocalSessions sessions, ProcedureRegistry registry, Worker worker) {
+    ManagementDispatcher(
+            LocalSessions sessions,
+            ProcedureRegistry registry,
+            Worker worker,
+            Supplier<Optional<Cluster>> cluster) {
         this.sessions = sessions;
         this.registry = registry;
         this.worker = worker;
+        this.nodes = new NodeCalls(cluster, this::serveForwarded);
+    }
+
+    /** Returns the protocol over which the nodes forward calls. */
+    ClusterProtocol protocol() {
+        return nodes;
+    }
+
+    /** Runs the call of another node, which has authorized it, on this node only. */
+    private CompletionStage<Payload> serveForwarded(String uri, ManagementCall call) {
+        ManagementProcedure procedure = findProcedure(uri);
+        ManagementOperation operation = procedure.operation();
+        Session caller = call.caller();
+        if (!operation.subject().belongsToNode()) {
+            throw notAuthorized(Uri.of(uri));
+        }
+        ManagementCallParser.checkScope(operation.scope(), caller);
+        var started = new CompletableFuture<CompletionStage<Payload>>();
+        // The channel has charged the arguments.
+        return worker.submit(
+                        caller.realm(),
+                        caller.identity().authid(),
+                        0,
+                        () -> started.complete(runLocally(procedure, call)))
+                .thenCompose(ran -> started.resultNow())
+                .whenComplete(
+                        (result, failure) ->
+                                auditLog.logCompleted(operation, call, result, failure, false));
+    }
+
+    private static CompletionStage<Payload> runLocally(
+            ManagementProcedure procedure, ManagementCall call) {
+        return CompletableFuture.completedStage(call)
+                .thenCompose(procedure.handler()::handle)
+                .exceptionally(
+                        failure -> {
+                            throw toWampException(procedure.operation(), failure);
+                        });
     }
 
     /**
@@ -77,7 +124,7 @@ final class ManagementDispatcher {
         try {
             var request =
                     new Request(
-                            findProcedure(details),
+                            findProcedure(details.string("procedure", "")),
                             findCaller(realm, details.integer("caller", 0)));
             request.start(details, payload);
             return request.response
@@ -90,17 +137,18 @@ final class ManagementDispatcher {
     /** One call. Its steps run on different threads, one after the other. */
     private final class Request {
         private final ManagementOperation operation;
-        private final ManagementProcedure.Handler handler;
+        private final ManagementProcedure procedure;
         private final Session caller;
 
         /** Holds the arguments, which asynchronous procedures keep even if the caller leaves. */
         private final DecodeBudget budget;
 
         private final CompletableFuture<Payload> response = new CompletableFuture<>();
+        private volatile boolean isPartial;
 
         Request(ManagementProcedure procedure, Session caller) {
             this.operation = procedure.operation();
-            this.handler = procedure.handler();
+            this.procedure = procedure;
             this.caller = caller;
             long limit =
                     allowsLargeArguments() ? DecodeBudget.DEFAULT_LIMIT_BYTES : MAX_DECODED_BYTES;
@@ -167,7 +215,8 @@ final class ManagementDispatcher {
                     .whenComplete(
                             (result, failure) -> {
                                 try {
-                                    auditLog.logCompleted(operation, call, result, failure);
+                                    auditLog.logCompleted(
+                                            operation, call, result, failure, isPartial);
                                 } finally {
                                     finish(result, failure);
                                 }
@@ -193,7 +242,11 @@ final class ManagementDispatcher {
 
         private CompletionStage<Payload> invoke(ManagementCall call) {
             try {
-                return handler.handle(call);
+                return nodes.run(
+                        procedure,
+                        call,
+                        part -> runLocally(procedure, part),
+                        () -> isPartial = true);
             } catch (RuntimeException e) {
                 return CompletableFuture.failedStage(e);
             }
@@ -221,8 +274,7 @@ final class ManagementDispatcher {
         }
     }
 
-    private ManagementProcedure findProcedure(Dict details) {
-        String uri = details.string("procedure", "");
+    private ManagementProcedure findProcedure(String uri) {
         return ProcedureNameResolver.of(uri)
                 .flatMap(registry::find)
                 .orElseThrow(

@@ -51,10 +51,12 @@ final class ProcedureRegistry implements ManagementCatalog {
     private List<ManagementProcedure> procedures() {
         return List.of(
                 ofSession("ping", "Check that the router responds")
+                        .replicated()
                         .returns(enumOf("pong"))
                         .readOnly()
                         .answers(call -> "pong"),
                 onMaster("procedure.list", "List the installed procedures")
+                        .onNode()
                         .returns(DESCRIPTION.list())
                         .readOnly()
                         .answers(
@@ -95,7 +97,8 @@ final class ProcedureRegistry implements ManagementCatalog {
     private static ManagementProcedure guard(ManagementProcedure procedure) {
         return new ManagementProcedure(
                 procedure.operation(),
-                PluginGuard.guard(ManagementProcedure.Handler.class, procedure.handler()));
+                PluginGuard.guard(ManagementProcedure.Handler.class, procedure.handler()),
+                procedure.aggregator());
     }
 
     void remove(ManagementProcedures provider) {

@@ -140,7 +140,8 @@ class ManagementDispatcherTest {
         return new ManagementDispatcher(
                 new StubSessions(caller),
                 registry,
-                (realm, client, bytes, work) -> CompletableFuture.runAsync(work, queue));
+                (realm, client, bytes, work) -> CompletableFuture.runAsync(work, queue),
+                Optional::empty);
     }
 
     private static WampException failure(CompletableFuture<Payload> response) {

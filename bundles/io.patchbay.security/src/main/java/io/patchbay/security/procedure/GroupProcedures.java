@@ -31,37 +31,47 @@ record GroupProcedures(GroupOperations groups, GrantOperations grants) {
         Parameter parents = required("groups", NAMES);
         return List.of(
                 inRealm("group.add", "Add a group", data)
+                        .replicated()
                         .returns(DETAILS)
                         .route("POST /realms/{realm}/groups", 201)
                         .runs(call -> groups.add(call.realm(), call.dictArg("data"))),
                 inRealm("group.get", "Get a group", name)
+                        .replicated()
                         .returns(DETAILS)
                         .route("GET /realms/{realm}/groups/{group}")
                         .answers(call -> groups.get(call.realm(), name(call))),
                 inRealm("group.list", "List the groups")
+                        .replicated()
                         .returns(DETAILS.list())
                         .route("GET /realms/{realm}/groups")
                         .answers(call -> groups.list(call.realm())),
                 inRealm("group.update", "Change fields of a group", name, data)
+                        .replicated()
                         .returns(DETAILS)
                         .route("PUT /realms/{realm}/groups/{group}")
                         .runs(this::update),
                 inRealm("group.delete", "Delete a group", name)
+                        .replicated()
                         .route("DELETE /realms/{realm}/groups/{group}")
                         .runs(call -> groups.remove(call.realm(), name(call))),
                 inRealm("group.add_group", "Add a group to another group", name, parents)
+                        .replicated()
                         .returns(DETAILS)
                         .runs(this::addGroups),
                 inRealm("group.add_groups", "Add a group to other groups", name, parents)
+                        .replicated()
                         .returns(DETAILS)
                         .runs(this::addGroups),
                 inRealm("group.remove_group", "Remove a group from another group", name, parents)
+                        .replicated()
                         .returns(DETAILS)
                         .handledBy(reporting(this::removeGroups)),
                 inRealm("group.remove_groups", "Remove a group from other groups", name, parents)
+                        .replicated()
                         .returns(DETAILS)
                         .handledBy(reporting(this::removeGroups)),
                 inRealm("group.grants", "List the direct grants of a group", name)
+                        .replicated()
                         .returns(GRANT.list())
                         .route("GET /realms/{realm}/groups/{group}/grants")
                         .answers(this::listGrants));

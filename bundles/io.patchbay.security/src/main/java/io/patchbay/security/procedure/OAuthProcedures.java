@@ -55,17 +55,21 @@ record OAuthProcedures(UserOperations users, GroupOperations groups) {
         Parameter data = required("data", USER);
         return List.of(
                 inRealm(prefix + ".add", "Add an OAuth 2 " + noun, data)
+                        .replicated()
                         .returns(result)
                         .route("POST" + collection, 201)
                         .runs(call -> add(call, accounts)),
                 inRealm(prefix + ".update", "Change fields of an OAuth 2 " + noun, id, data)
+                        .replicated()
                         .returns(result)
                         .route("PUT" + account)
                         .runs(call -> update(call, accounts)),
                 inRealm(prefix + ".delete", "Delete an OAuth 2 " + noun, id)
+                        .replicated()
                         .route("DELETE" + account)
                         .runs(call -> accounts.remove(call.realm(), call.stringArg(id.name()))),
                 inRealm(prefix + ".get", "Get an OAuth 2 " + noun, id)
+                        .replicated()
                         .returns(result)
                         .readOnly()
                         .answers(call -> accounts.get(call.realm(), call.stringArg(id.name()))),
@@ -79,6 +83,7 @@ record OAuthProcedures(UserOperations users, GroupOperations groups) {
                         "List the OAuth 2 " + noun + "s",
                         PAGE_SIZE,
                         AFTER)
+                .replicated()
                 .returns(result.list())
                 .readOnly()
                 .answers(call -> list(call, accounts));

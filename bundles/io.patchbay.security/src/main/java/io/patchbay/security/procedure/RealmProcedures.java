@@ -85,18 +85,22 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
         Parameter data = required("data", REALM);
         return List.of(
                 onMaster("realm.create", "Create a realm, optionally with its contents", data)
+                        .replicated()
                         .returns(DETAILS)
                         .route("POST /realms", 201)
                         .runs(call -> realms.create(call.dictArg("data"))),
                 onMaster("realm.get", "Get a realm", uri)
+                        .replicated()
                         .returns(DETAILS)
                         .route("GET /realms/{realm}")
                         .answers(call -> realms.get(uri(call))),
                 onMaster("realm.list", "List the realms")
+                        .replicated()
                         .returns(DETAILS.list())
                         .route("GET /realms")
                         .answers(call -> realms.list()),
                 onMaster("realm.update", "Change fields of a realm", uri, data)
+                        .replicated()
                         .returns(DETAILS)
                         .route("PUT /realms/{realm}")
                         .runs(call -> realms.update(uri(call), call.dictArg("data"))),
@@ -105,24 +109,30 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
                                 "Delete a realm and its records",
                                 uri,
                                 keyword("force", BOOLEAN))
+                        .replicated()
                         .route("DELETE /realms/{realm}")
                         .runs(call -> realms.delete(uri(call), call.booleanKwarg("force"))),
                 onMaster("realm.grants", "List the grants of a realm", uri)
+                        .replicated()
                         .returns(GRANT.list())
                         .route("GET /realms/{realm}/grants")
                         .answers(call -> grants.list(uri(call))),
                 onMaster("realm.security.enable", "Enable authorization", uri)
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .route("PUT /realms/{realm}/security_enabled")
                         .handledBy(reporting(this::enableSecurity)),
                 onMaster("realm.security.disable", "Disable authorization", uri)
+                        .replicated()
                         .route("DELETE /realms/{realm}/security_enabled")
                         .runs(call -> realms.setSecurityEnabled(uri(call), false)),
                 onMaster("realm.security.status", "Get the state of authorization", uri)
+                        .replicated()
                         .returns(enumOf("enabled", "disabled"))
                         .readOnly()
                         .answers(call -> realms.isSecured(uri(call)) ? "enabled" : "disabled"),
                 onMaster("realm.security.is_enabled", "Check whether authorization is enabled", uri)
+                        .replicated()
                         .returns(BOOLEAN)
                         .route("GET /realms/{realm}/security_enabled")
                         .answers(call -> realms.isSecured(uri(call))));

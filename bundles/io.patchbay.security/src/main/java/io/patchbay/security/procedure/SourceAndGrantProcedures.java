@@ -77,14 +77,17 @@ record SourceAndGrantProcedures(
         Parameter resource = required("resource", STRING).withHttpNames("uri");
         return List.of(
                 inRealm("source.add", "Add a source for each named user", required("data", SOURCE))
+                        .replicated()
                         .returns(anyOf(SOURCE, SOURCE.list()))
                         .route("POST /realms/{realm}/sources", 201)
                         .handledBy(reporting(this::addSource)),
                 inRealm("source.get", "Get the sources for an address range", usernames, cidr)
+                        .replicated()
                         .returns(SOURCE.list())
                         .readOnly()
                         .answers(this::getSources),
                 inRealm("source.list", "List the sources")
+                        .replicated()
                         .returns(SOURCE.list())
                         .route("GET /realms/{realm}/sources")
                         .answers(call -> sources.list(call.realm())),
@@ -93,18 +96,22 @@ record SourceAndGrantProcedures(
                                 "List the sources of a user, smallest range first",
                                 required("username", STRING),
                                 optional("ip", STRING))
+                        .replicated()
                         .returns(SOURCE.list())
                         .route("GET /realms/{realm}/users/{user}/sources")
                         .answers(this::matchSources),
                 inRealm("source.delete", "Delete the sources for an address range", usernames, cidr)
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .route("DELETE /realms/{realm}/users/{user}/sources")
                         .handledBy(reporting(this::removeSources)),
                 inRealm("grant.create", "Grant permissions", grant)
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .route("POST /realms/{realm}/grants", 201)
                         .handledBy(reporting(this::createGrant)),
                 inRealm("grant.revoke", "Revoke a grant, given as it was created", grant)
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .route("PUT /realms/{realm}/grants")
                         .handledBy(reporting(this::revokeGrant)),
@@ -115,6 +122,7 @@ record SourceAndGrantProcedures(
                                 permission,
                                 resource,
                                 optional("context", OBJECT))
+                        .replicated()
                         .returns(BOOLEAN)
                         .readOnly()
                         .handledBy(call -> authorization(call).execute()),
@@ -127,6 +135,7 @@ record SourceAndGrantProcedures(
                                 keyword("match", MATCH),
                                 keyword("authrole", STRING),
                                 keyword("x_authroles", STRING.list()))
+                        .replicated()
                         .returns(PERMISSION_CHECK)
                         .route("GET /realms/{realm}/permission_check")
                         .handledBy(call -> authorization(call).explain()));

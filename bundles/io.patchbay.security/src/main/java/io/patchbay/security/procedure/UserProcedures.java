@@ -58,32 +58,40 @@ record UserProcedures(
         String user = " /realms/{realm}/users/{user}";
         return List.of(
                 inRealm("user.add", "Add a user", data)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .route("POST /realms/{realm}/users", 201)
                         .runs(call -> forCaller(call).add(call.realm(), call.dictArg("data"))),
                 inRealm("user.get", "Get a user by name or alias", name)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .route("GET" + user)
                         .answers(call -> users.get(call.realm(), name(call))),
                 inRealm("user.list", "List the users, sorted by name", LIMIT, after, SEARCH)
+                        .replicated()
                         .returns(USER_DETAILS.list())
                         .route("GET /realms/{realm}/users")
                         .handledBy(this::list),
                 inRealm("user.update", "Change fields of a user", name, data)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .route("PUT" + user)
                         .runs(this::update),
                 inRealm("user.delete", "Delete a user", name)
+                        .replicated()
                         .route("DELETE" + user)
                         .runs(call -> forCaller(call).remove(call.realm(), name(call))),
                 inRealm("user.enable", "Enable a user", name)
+                        .replicated()
                         .route("PUT" + user + "/enabled")
                         .runs(call -> users.enable(call.realm(), name(call))),
                 inRealm("user.disable", "Disable a user", name)
+                        .replicated()
                         .mayReturn(Outcome.SCHEMA)
                         .route("DELETE" + user + "/enabled")
                         .handledBy(reporting(this::disable)),
                 inRealm("user.is_enabled", "Check whether a user is enabled", name)
+                        .replicated()
                         .returns(BOOLEAN)
                         .route("GET" + user + "/enabled")
                         .answers(call -> users.isEnabled(call.realm(), name(call))),
@@ -93,33 +101,41 @@ record UserProcedures(
                                 name,
                                 password,
                                 optional("old_password", STRING))
+                        .replicated()
                         .route("POST" + user + "/change_password")
                         .route("POST /realms/{realm}/services/change_password")
                         .runs(this::changePassword),
                 inRealm("user.add_alias", "Add an alias of a user", name, alias)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .route("POST" + user + "/aliases")
                         .route("PUT" + user + "/aliases/{alias}")
                         .runs(call -> users.addAlias(call.realm(), name(call), alias(call))),
                 inRealm("user.remove_alias", "Remove an alias of a user", name, alias)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .route("DELETE" + user + "/aliases/{alias}")
                         .handledBy(reporting(this::removeAlias)),
                 inRealm("user.add_group", "Add a user to a group", name, groups)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .route("PUT" + user + "/groups/{group}")
                         .runs(this::addGroups),
                 inRealm("user.add_groups", "Add a user to groups", name, groups)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .runs(this::addGroups),
                 inRealm("user.remove_group", "Remove a user from a group", name, groups)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .route("DELETE" + user + "/groups/{group}")
                         .handledBy(reporting(this::removeGroups)),
                 inRealm("user.remove_groups", "Remove a user from groups", name, groups)
+                        .replicated()
                         .returns(USER_DETAILS)
                         .handledBy(reporting(this::removeGroups)),
                 inRealm("user.grants", "List the direct grants of a user", name)
+                        .replicated()
                         .returns(GRANT.list())
                         .route("GET" + user + "/grants")
                         .answers(this::listGrants));

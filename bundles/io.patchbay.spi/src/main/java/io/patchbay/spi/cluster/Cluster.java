@@ -22,6 +22,11 @@ public interface Cluster {
     /** Returns the local node and the members to which a direct or indirect path works. */
     Set<Node> reachableNodes();
 
+    /** Returns the names of the members that are stopped or unreachable, and not yet forgotten. */
+    default Set<String> unreachableNodeNames() {
+        return Set.of();
+    }
+
     /**
      * Returns whether this node has seeds but has not discovered another node since startup.
      * Discovery also ends on a timeout, which does not prove that no other node exists: see {@link

@@ -29,6 +29,7 @@ record ConflictProcedure(Supplier<Optional<Replicator>> replicator) {
     List<ManagementProcedure> procedures() {
         return List.of(
                 onMaster("cluster.conflicts", "List up to 1,000 records with concurrent versions")
+                        .onNode()
                         .returns(CONFLICT.list())
                         .route("GET /cluster/conflicts")
                         .runs(call -> list(replicator.get())));

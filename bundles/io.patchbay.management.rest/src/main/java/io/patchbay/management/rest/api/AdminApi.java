@@ -5,6 +5,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
 import io.patchbay.api.management.ManagementOperation;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
@@ -44,6 +45,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -291,10 +293,21 @@ public final class AdminApi implements HttpRoute {
         if (value == null || route.status() == 204) {
             return HttpResponse.of(204);
         }
-        HttpResponse response = JsonResponse.of(route.status(), value);
+        HttpResponse response = withUnansweredNodes(JsonResponse.of(route.status(), value), result);
         Optional<String> id = route.status() == 201 ? resourceId(value) : Optional.empty();
         return id.map(name -> response.withHeader("location", request.target().path() + "/" + name))
                 .orElse(response);
+    }
+
+    /** Uses a header, because a result that is a list has no room for the names. */
+    static HttpResponse withUnansweredNodes(HttpResponse response, DecodedPayload result) {
+        return result.kwargs().get(NodeResults.UNANSWERED) instanceof List<?> nodes
+                ? response.withHeader(
+                        "x-patchbay-unanswered",
+                        nodes.stream()
+                                .map(node -> PercentEncoding.encode(String.valueOf(node)))
+                                .collect(Collectors.joining(",")))
+                : response;
     }
 
     /**

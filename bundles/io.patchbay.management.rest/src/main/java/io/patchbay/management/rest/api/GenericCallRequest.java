@@ -63,7 +63,7 @@ record GenericCallRequest(Uri procedure, Dict options, Payload payload) {
             body.put("args", result.args());
             body.put("kwargs", result.kwargs());
             Json.chargeOutput(body, budget);
-            return JsonResponse.of(200, body);
+            return AdminApi.withUnansweredNodes(JsonResponse.of(200, body), result);
         }
     }
 }

@@ -1,0 +1,37 @@
+package io.patchbay.api.management;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+
+/**
+ * Runs on the called node, and makes one operation of the calls on several nodes. A {@link
+ * io.patchbay.api.session.WampException} that a method throws is sent to the caller.
+ */
+@ConsumerType
+@FunctionalInterface
+public interface NodeAggregator {
+
+    /** Returns {@link NodeResults#rows}. */
+    NodeAggregator ROWS = (call, results) -> results.rows();
+
+    /**
+     * Returns the call for each node, by name. A node without an entry is not called. Runs on the
+     * management API thread and must not block.
+     *
+     * @param nodes the selected nodes, including unreachable ones
+     */
+    default Map<String, ManagementCall> split(ManagementCall call, SortedSet<String> nodes) {
+        return nodes.stream().collect(Collectors.toMap(node -> node, node -> call));
+    }
+
+    /**
+     * Returns the result of the operation, or {@code null} if it has none. Not called if all called
+     * nodes have failed. May run concurrently, but never on an event loop. Other nodes may run
+     * another release, so unknown keys must be tolerated.
+     */
+    @Nullable Object merge(ManagementCall call, NodeResults results);
+}
