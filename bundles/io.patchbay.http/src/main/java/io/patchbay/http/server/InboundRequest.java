@@ -141,6 +141,7 @@ final class InboundRequest {
             result.complete(body.take());
         } else {
             deferredBody = result;
+            body.allocateAtOnce();
             onBodyWanted.run();
         }
     }

@@ -15,6 +15,7 @@ public final class RequestBodyAggregator {
     private byte[] bytes = EMPTY;
     private int length;
     private int reserved;
+    private boolean isAllocatedAtOnce;
 
     public RequestBodyAggregator(
             RequestBodyBudget budget, RequestMemoryAccount memory, long contentLength) {
@@ -25,6 +26,14 @@ public final class RequestBodyAggregator {
 
     public int length() {
         return length;
+    }
+
+    /**
+     * Allocates the declared length with the next chunk, which avoids copies. Only for an upload
+     * that its handler has accepted, because a client could otherwise claim memory without sending.
+     */
+    public void allocateAtOnce() {
+        isAllocatedAtOnce = maxCapacity < Integer.MAX_VALUE;
     }
 
     /** Appends a chunk. Returns false if the listener's memory budget is exhausted. */
@@ -59,6 +68,9 @@ public final class RequestBodyAggregator {
     }
 
     private boolean grow(int needed) {
+        if (isAllocatedAtOnce) {
+            return reserve(Math.max(needed, (int) maxCapacity));
+        }
         return reserve(Math.max(needed, (int) Math.min(2L * bytes.length, maxCapacity)))
                 || reserve(needed);
     }
@@ -70,8 +82,8 @@ public final class RequestBodyAggregator {
         if (!budget.tryReserve(reserved, capacity, trusted)) {
             return false;
         }
-        // Charged twice, because growing and decoding both copy the body.
-        if (!memory.reserve(2L * (capacity - reserved))) {
+        // Other bodies are charged twice, because growing and decoding both copy them.
+        if (!memory.reserve((isAllocatedAtOnce ? 1L : 2L) * (capacity - reserved))) {
             budget.release(capacity - reserved, trusted);
             return false;
         }
