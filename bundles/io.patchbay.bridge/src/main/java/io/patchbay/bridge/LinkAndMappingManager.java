@@ -88,6 +88,8 @@ final class LinkAndMappingManager implements AutoCloseable {
      */
     private final List<MappingSubscription> rejecting = new ArrayList<>();
 
+    private final Map<String, String> startErrors = new ConcurrentHashMap<>();
+    private final ProgressMonitor progress = new ProgressMonitor();
     private final SourceReleaser releaser;
 
     private Collection<LinkSpec> appliedLinks = List.of();
@@ -373,6 +375,7 @@ final class LinkAndMappingManager implements AutoCloseable {
             List<RunningMapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
         rejecting.forEach(MappingSubscription::close);
         rejecting.clear();
+        startErrors.clear();
         obsolete.forEach(RunningMapping::beforeStop);
         for (RunningMapping mapping : obsolete) {
             if (mappingSpecs.containsKey(mapping.spec().name())) {
@@ -471,6 +474,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError e) {
             LOG.error("Failed to start mapping {}; retrying in 10 seconds", spec.name(), e);
             retryStartNanos = System.nanoTime() + RETRY_START_NANOS;
+            startErrors.put(spec.name(), "failed to start: " + ErrorMessages.describe(e));
             mappings.remove(spec.name());
             if (subscription != null) {
                 rejecting.add(subscription);
@@ -676,9 +680,18 @@ final class LinkAndMappingManager implements AutoCloseable {
         links().forEach((name, link) -> errors.put(name, link.currentError()));
         errors.values().removeIf(String::isEmpty);
         problems.replaceAll(ProblemKind.BRIDGE_LINK_DOWN, errors);
-        var blocked = new HashMap<String, String>();
-        mappings().forEach(mapping -> blocked.put(mapping.spec().name(), mapping.blockingError()));
-        blocked.values().removeIf(String::isEmpty);
+        // A link that is down is one problem, however many mappings use it.
+        List<ProgressMonitor.Sample> samples =
+                mappings().stream()
+                        .filter(mapping -> !mapping.spec().isPaused())
+                        .filter(
+                                mapping ->
+                                        !errors.containsKey(mapping.spec().link())
+                                                || !mapping.blockingError().isEmpty())
+                        .map(ProgressMonitor.Sample::of)
+                        .toList();
+        var blocked = new HashMap<>(progress.update(samples, System.nanoTime()));
+        blocked.putAll(startErrors);
         problems.replaceAll(ProblemKind.BRIDGE_MAPPING_BLOCKED, blocked);
     }
 

@@ -83,8 +83,9 @@ public enum ProblemKind {
     /** A bridge link cannot reach its broker. Subject: the link. */
     BRIDGE_LINK_DOWN(Severity.ERROR, "check the broker and the settings of the link"),
 
-    /** The destination of a mapping refuses all events, which stay queued. Subject: the mapping. */
-    BRIDGE_MAPPING_BLOCKED(Severity.ERROR, "check the URL and the credentials of its link"),
+    /** A mapping that is not paused fails or makes no progress. Subject: the mapping. */
+    BRIDGE_MAPPING_BLOCKED(
+            Severity.ERROR, "remove the cause; 'patchbay bridge status' shows the backlog"),
 
     /** A relay cannot reach its remote router. Subject: the relay and its realm. */
     RELAY_DOWN(Severity.WARNING, "check the remote router and the settings of the relay"),
