@@ -14,14 +14,14 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.instance }} reports {{ $labels.kind }} for {{ $labels.subject }}; run "patchbay status" there'
+          summary: '{{ $labels.instance }} reports {{ $labels.kind }}; run "patchbay status" there'
 
       - alert: PatchbayNodeWarning
         expr: patchbay_problem_info{severity="warning"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} reports {{ $labels.kind }} for {{ $labels.subject }}; run "patchbay status" there'
+          summary: '{{ $labels.instance }} reports {{ $labels.kind }}; run "patchbay status" there'
 
       - alert: PatchbayClusterPartitioned
         expr: patchbay_cluster_partitioned == 1 or patchbay_cluster_isolated == 1

@@ -57,11 +57,11 @@ export const ALARM_METRICS = [...GAUGE_RULES.flatMap(({ metric, limit }) => [met
 const lastIncrease = new Map();
 
 function problemAlarm({ kind, severity, subject, message, fix }) {
-  const detail = message ? `: ${message}` : '';
+  const name = kind.replaceAll('_', ' ');
   return {
     level: severity === 'warning' ? 'warning' : 'danger',
     page: PROBLEM_PAGES[kind],
-    text: `${subject} (${kind.replaceAll('_', ' ')})${detail}. Fix: ${fix}.`,
+    text: message ? `${subject} (${name}): ${message}. Fix: ${fix}.` : `Problem: ${name}.`,
   };
 }
 

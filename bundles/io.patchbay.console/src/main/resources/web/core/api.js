@@ -9,6 +9,12 @@ export const MASTER_REALM = 'com.leapsight.bondy';
 /** Dispatches "change" after a login or logout. The detail of the event explains a logout. */
 export const loginEvents = new EventTarget();
 
+/** The nodes that the latest response lacked, by request of the current page. */
+const unanswered = new Map();
+addEventListener('hashchange', () => unanswered.clear());
+
+export const unansweredNodes = () => [...new Set([...unanswered.values()].flat())].sort();
+
 export class ApiError extends Error {
   /** @param status the HTTP status, or 0 if there was no response */
   constructor(status, message) {
@@ -59,7 +65,8 @@ async function send(method, target, { query = {}, headers = {}, body, timeoutMs 
   const signal = AbortSignal.timeout(timeoutMs);
   try {
     const response = await fetch(url, { method, headers, body, signal, cache: 'no-store' });
-    return { status: response.status, text: await response.text() };
+    const missing = response.headers.get('x-patchbay-unanswered')?.split(',').map(decodeURIComponent) ?? [];
+    return { status: response.status, text: await response.text(), missing };
   } catch {
     throw new ApiError(0, 'The router does not respond.');
   }
@@ -96,7 +103,11 @@ async function request(method, target, { query, body } = {}) {
   if (response.status === 401 && token === currentLogin()?.csrf_token) {
     setLogin(null, 'Your login has expired or was revoked.');
   }
-  return parse(response);
+  const value = parse(response);
+  if (!value?.unanswered_nodes) { // a report shows them itself
+    unanswered.set(`${method} ${target}`, response.missing);
+  }
+  return value;
 }
 
 export const api = {

@@ -45,12 +45,14 @@ export const monitor = new Resource(async () => {
   const scrape = new Scrape(metrics.text);
   const earlier = monitor.data?.scrape;
   const waitingFor = ready.status === 503 ? JSON.parse(ready.text).waitingFor ?? [] : [];
-  const problems = listed.status === 200 ? JSON.parse(listed.text) : [];
+  // Without a login, /problems has no details.
+  const detailed = otherNodes.error ? undefined : otherNodes.data?.localProblems;
+  const problems = detailed ?? (listed.status === 200 ? JSON.parse(listed.text) : []);
   record(toPoint(scrape, earlier));
   return { scrape, earlier, alarms: evaluateAlarms('', scrape, earlier, problems, waitingFor) };
 });
 
-/** Its data has the name of this node, and the names and alarms of the others. */
+/** Its data has the name and the problems of this node, and the names and alarms of the others. */
 export const otherNodes = new Resource(async () => {
   const health = await api.get('/cluster/health', { metrics: ALARM_METRICS.join() });
   const scrapes = new Map();
@@ -60,11 +62,11 @@ export const otherNodes = new Resource(async () => {
     if (node !== health.local_node) {
       scrapes.set(node, Scrape.of(samples));
       const raised = evaluateAlarms(node, scrapes.get(node), otherNodes.data?.scrapes.get(node), problems);
-      // The other pages show only the node that serves the console.
-      alarms.push(...raised.map((alarm) => ({ ...alarm, node, page: alarm.page === 'cluster' ? alarm.page : undefined })));
+      // The page of the APIs shows only the node that serves the console.
+      alarms.push(...raised.map((alarm) => ({ ...alarm, node, page: alarm.page === 'apis' ? undefined : alarm.page })));
     }
   }
-  return { localNode: health.local_node, scrapes, alarms };
+  return { localNode: health.local_node, localProblems: health.nodes[health.local_node]?.problems, scrapes, alarms };
 });
 
 /** Returns the known alarms, most severe first, each with its node. Returns undefined before the first scrape. */

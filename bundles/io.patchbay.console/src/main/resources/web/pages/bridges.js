@@ -2,7 +2,6 @@
 
 import { api, path } from '../core/api.js';
 import { integer } from '../core/format.js';
-import { metricFor } from '../core/monitor.js';
 import { defaultRealm, realms } from '../core/realms.js';
 import { Resource } from '../core/resource.js';
 import { link } from '../core/router.js';
@@ -13,7 +12,7 @@ import { SettingFields } from '../ui/settings.js';
 import { table } from '../ui/table.js';
 import { MATCH_POLICIES } from './grants.js';
 import {
-  connectorOf, connectors, editMapping, lag, loadConnectors, mappingState, removeMapping, route, setPaused,
+  connectorOf, connectors, editMapping, errorsByNode, lag, loadConnectors, mappingState, removeMapping, route, setPaused,
 } from './mapping.js';
 
 const OUTBOUND = 'WAMP to broker';
@@ -43,7 +42,7 @@ async function addLink() {
 }
 
 /** Without its connector, the settings of a link are unknown and can be edited only as JSON. */
-function editLink({ error, name, connector, ...document }) {
+function editLink({ error, node, name, connector, ...document }) {
   const declared = connectorOf({ connector })?.link ?? [{ key: '', type: 'object', description: '' }];
   const settings = new SettingFields(connector, declared, { document });
   formDialog({
@@ -116,7 +115,7 @@ async function addMapping() {
 async function loadMappings() {
   const [definitions, { args: [statuses] }] = await Promise.all([
     api.get('/bridges'),
-    api.post('/services/call', { procedure: 'bondy.bridge.status' }),
+    api.post('/services/call', { procedure: 'bondy.bridge.status', kwargs: { node: '*' } }),
   ]);
   return definitions.map((definition) => ({ ...statuses.find(({ name }) => name === definition.name), definition }));
 }
@@ -127,7 +126,7 @@ const MAPPINGS = {
   key: (row) => row.definition.name,
   columns: [
     { title: 'Mapping', cell: (row) => withNote(mappingLink(row, html`<strong>${row.definition.name}</strong>`), route(row.definition)) },
-    { title: 'State', cell: (row) => withNote(mappingState(row), row.error, 'danger-emphasis') },
+    { title: 'State', cell: (row) => withNote(mappingState(row), errorsByNode(row.nodes), 'danger-emphasis') },
     { title: 'Queued', isNumeric: true, cell: (row) => integer(row.queued) },
     { title: 'Lag', isNumeric: true, cell: (row) => lag(row.definition, row) },
     { title: 'Delivered', isNumeric: true, cell: (row) => integer(row.delivered) },
@@ -143,9 +142,15 @@ const MAPPINGS = {
   empty: emptyState('arrow-left-right', 'No mappings', 'Add a link, then a mapping that says which events cross it.'),
 };
 
-function linkState({ name, error }) {
-  const isDown = error || metricFor('patchbay_bridge_link_up', 'link', name) === 0;
-  return withNote(isDown ? status('down', 'danger') : status('up', 'success'), error, 'danger-emphasis');
+/** Returns each link once, with the errors of all nodes. */
+async function loadLinks() {
+  const rows = await api.get('/bridge_links', { node: '*' });
+  return [...new Map(rows.map((row) => [row.name, row])).values()]
+    .map((row) => ({ ...row, error: errorsByNode(rows.filter(({ name }) => name === row.name)) }));
+}
+
+function linkState({ error }) {
+  return withNote(error ? status('down', 'danger') : status('up', 'success'), error, 'danger-emphasis');
 }
 
 const LINKS = {
@@ -166,10 +171,10 @@ export const bridgesPage = {
   id: 'bridges',
   title: 'Bridges',
   icon: 'arrow-left-right',
-  description: 'Durable connections to brokers and webhooks. The queues are those of this node.',
+  description: 'Durable connections to brokers and webhooks. The counts cover all nodes; open a mapping to see each.',
   open() {
     const mappings = new Resource(loadMappings);
-    const links = new Resource(() => api.get('/bridge_links'));
+    const links = new Resource(loadLinks);
     return {
       resources: [mappings, links, connectors],
       isLive: true,

@@ -68,6 +68,11 @@ async function download(realm, format) {
   URL.revokeObjectURL(href);
 }
 
+function violations(row) {
+  const nodes = Object.entries(row.violations_by_node).map(([node, count]) => `${node}: ${integer(count)}`);
+  return row.violations ? withNote(badge(integer(row.violations), 'danger'), nodes.length > 1 ? nodes.join(', ') : '') : '0';
+}
+
 const CONTRACTS = {
   noun: 'contract',
   key: contractKey,
@@ -77,7 +82,7 @@ const CONTRACTS = {
     { title: 'Kind', cell: (row) => badges(row.match_policy === 'exact' ? [row.kind] : [row.kind, row.match_policy]) },
     { title: 'Document', cell: (row) => withNote(row.source, row.version) },
     { title: 'Validation', cell: (row) => status(row.validation, VALIDATION_LEVELS[row.validation]) },
-    { title: 'Violations on this node', isNumeric: true, cell: (row) => (row.violations ? badge(integer(row.violations), 'danger') : '0') },
+    { title: 'Violations', isNumeric: true, cell: violations },
   ],
   empty: emptyState('journal-code', 'No contracts', 'An interface document describes procedures and topics.'),
 };

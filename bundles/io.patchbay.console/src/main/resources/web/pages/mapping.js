@@ -2,13 +2,12 @@
 
 import { api, path } from '../core/api.js';
 import { bytes, dateTime, duration, integer, plural } from '../core/format.js';
-import { metricFor } from '../core/monitor.js';
 import { PagedList, Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
-import { alert, button, card, emptyState, figures, iconButton, jsonBlock, loaded, mono, status } from '../ui/elements.js';
+import { alert, button, card, emptyState, figures, iconButton, jsonBlock, loaded, mono, status, withNote } from '../ui/elements.js';
 import { confirmDialog, formDialog, jsonDialog, perform, showDialog, toastFailure } from '../ui/overlays.js';
 import { SettingFields, withValue } from '../ui/settings.js';
-import { pagedTable } from '../ui/table.js';
+import { pagedTable, table } from '../ui/table.js';
 import { MATCH_POLICIES } from './grants.js';
 
 const LEVELS = { running: 'success', paused: 'warning', failing: 'danger' };
@@ -37,9 +36,15 @@ export function route({ bridge, match, action }) {
 }
 
 /** Returns the age of the oldest queued event, or the records that an inbound mapping has not read. */
-export function lag({ name, match }, { oldest_ms: oldest = 0 }) {
-  const records = metricFor('patchbay_bridge_lag', 'mapping', name);
-  return match || records === undefined ? duration(oldest / 1000) : plural(records, 'record');
+export function lag({ match }, { oldest_ms: oldest = 0, lag: records = 0 }) {
+  return match ? duration(oldest / 1000) : plural(records, 'record');
+}
+
+/** Joins the errors of the nodes, and in a cluster names the nodes that have each. */
+export function errorsByNode(nodes = []) {
+  const namesWith = (text) => nodes.filter(({ error }) => error === text).map(({ node }) => node).join(', ');
+  return [...new Set(nodes.map(({ error }) => error).filter(Boolean))]
+    .map((error) => (nodes.length > 1 ? `${namesWith(error)}: ${error}` : error)).join('; ');
 }
 
 export function setPaused({ name }, isPaused) {
@@ -135,7 +140,22 @@ function summary({ definition, state }) {
       { label: 'Delivered', value: integer(state.delivered), note: `of ${integer(state.received)} received` },
       { label: 'Dead letters', value: integer(state.dead_letters), note: `${integer(dropped)} events dropped` },
     ])}
-    ${state.error ? alert(state.error) : nothing}`;
+    ${state.error ? alert(errorsByNode(state.nodes)) : nothing}`;
+}
+
+function breakdown({ definition, state }) {
+  const count = (title, key) => ({ title, isNumeric: true, cell: (row) => integer(row[key]) });
+  return card('Nodes', table(state.nodes, {
+    key: (row) => row.node,
+    columns: [
+      { title: 'Node', cell: (row) => html`<strong>${row.node}</strong>` },
+      { title: 'State', cell: (row) => withNote(mappingState(row), row.error, 'danger-emphasis') },
+      count('Queued', 'queued'),
+      { title: 'Lag', isNumeric: true, cell: (row) => lag(definition, row) },
+      count('Delivered', 'delivered'),
+      count('Dead letters', 'dead_letters'),
+    ],
+  }));
 }
 
 export const mappingPage = {
@@ -144,7 +164,7 @@ export const mappingPage = {
   title: 'Mapping',
   open({ name }) {
     const mapping = new Resource(async () => {
-      const [definition, state] = await Promise.all([api.get(path`/bridges/${name}`), api.get(path`/bridges/${name}/status`)]);
+      const [definition, state] = await Promise.all([api.get(path`/bridges/${name}`), api.get(path`/bridges/${name}/status`, { node: '*' })]);
       return { definition, state };
     });
     const deadLetters = new PagedList((query) => api.get(path`/bridges/${name}/dead_letters`, query), 'id');
@@ -178,6 +198,7 @@ export const mappingPage = {
           : button('Pause', 'pause-circle', () => setPaused({ name }, true), 'default')}`,
       view: () => loaded(mapping, (data) => html`
         ${summary(data)}
+        ${breakdown(data)}
         ${card('Dead letters', pagedTable(deadLetters, spec), bulkActions())}`),
     };
   },

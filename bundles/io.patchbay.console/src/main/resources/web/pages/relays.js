@@ -100,7 +100,7 @@ export const relaysPage = {
   id: 'relays',
   title: 'Relays',
   icon: 'router',
-  description: 'Connections to other routers. Only the node that runs a relay shows its realms and counts.',
+  description: 'Connections to other routers. Each runs on one node.',
   open() {
     const relays = new Resource(async () => Object.values(await call('status')));
     return {

@@ -1,6 +1,6 @@
 // The frame around every page: navigation, header and page title.
 
-import { currentLogin, logOut, tenantRealm } from '../core/api.js';
+import { currentLogin, logOut, tenantRealm, unansweredNodes } from '../core/api.js';
 import { plural } from '../core/format.js';
 import { activeAlarms, monitor, monitoredNodes } from '../core/monitor.js';
 import { ALL_REALMS, realms } from '../core/realms.js';
@@ -9,6 +9,7 @@ import { currentTheme, toggleTheme } from '../core/theme.js';
 import { html, keyed, nothing, update } from '../core/view.js';
 import { alert, icon, iconButton, loadingState, status } from './elements.js';
 import { toast } from './overlays.js';
+import { unansweredWarning } from './report.js';
 
 let isMenuOpen = false;
 
@@ -94,6 +95,7 @@ function content({ page, realm, instance }) {
     ${monitor.error?.status === 0
       ? alert('The router does not respond. The data may be out of date; the console keeps trying.')
       : nothing}
+    ${unansweredWarning({ unanswered_nodes: unansweredNodes() })}
     ${instance ? instance.view() : loadingState()}`);
 }
 

@@ -37,6 +37,7 @@ import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -57,16 +58,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/**
- * The {@code bondy.bridge.*} management procedures. Queue operations apply to the local node only.
- */
+/** The {@code bondy.bridge.*} management procedures. */
 final class BridgeProcedures {
     private static final String NAME = "name";
     private static final String LINK = "link";
     private static final String MAPPING = "mapping";
     private static final String POSITION = "position";
     private static final String ERROR = "error";
-    private static final int MAX_PAGE_SIZE = 10_000;
 
     private static final Schema LINK_SPEC =
             object("Link")
@@ -102,10 +100,15 @@ final class BridgeProcedures {
                     .optional(INTEGER, "failed", "filtered", "looped")
                     .optional(INTEGER, "dead_letters", "queued", "queued_bytes", "oldest_ms")
                     .optional(INTEGER, "failover_events", "last_error_time")
+                    .optional(
+                            OBJECT.list().describedAs("With `node=*`, the status on each node"),
+                            "nodes")
                     .optional(mapOf(INTEGER), "dropped");
     private static final Schema DEAD_LETTER =
             object("DeadLetter")
-                    .required(INTEGER, "id", "time")
+                    .required(STRING.describedAs("`NODE:NUMBER`"), "id")
+                    .required(STRING, "node")
+                    .required(INTEGER, "time")
                     .required(STRING, "cause")
                     .optional(ANY, "content");
 
@@ -140,11 +143,11 @@ final class BridgeProcedures {
         Parameter name = required(NAME, STRING);
         Parameter link = required(LINK, LINK_SPEC);
         Parameter mapping = required(MAPPING, MAPPING_SPEC);
-        Parameter ids = optional("ids", anyOf(INTEGER, INTEGER.list()));
+        Parameter ids = optional("ids", anyOf(STRING, STRING.list()));
         return List.of(
                 onMaster(
                                 "bridge.connector.list",
-                                "List the connectors of this node with their settings")
+                                "List the connectors of a node with their settings")
                         .onNode()
                         .returns(ConnectorView.SCHEMA.list())
                         .route("GET /bridge_connectors")
@@ -217,8 +220,12 @@ final class BridgeProcedures {
                         .replicated()
                         .route("DELETE /bridges/{mapping}/paused")
                         .handledBy(call -> pause(call, false)),
-                onMaster("bridge.restart", "Restart a mapping on this node", name)
-                        .onNode()
+                onMaster("bridge.restart", "Restart a mapping", name)
+                        .onEveryNode(
+                                (call, results) -> {
+                                    results.requireAll("restarted the mapping");
+                                    return true;
+                                })
                         .route("POST /bridges/{mapping}/restart")
                         .handledBy(this::restart),
                 onMaster(
@@ -231,7 +238,7 @@ final class BridgeProcedures {
                         .route("PUT /bridges/{mapping}/offsets")
                         .handledBy(onWorker(this::resetOffsets)),
                 onMaster("bridge.status", "Get the status of a mapping", optional(NAME, STRING))
-                        .onNode()
+                        .onNode(StatusTotals::merge)
                         .returns(STATUS)
                         .route("GET /bridges/{mapping}/status")
                         .answers(this::status),
@@ -245,19 +252,19 @@ final class BridgeProcedures {
                                 "bridge.dead_letter.list",
                                 "List the dead letters of a mapping, by default 100",
                                 name,
-                                Parameter.limit(MAX_PAGE_SIZE),
-                                keyword("after", INTEGER))
-                        .onNode()
+                                Parameter.limit(ClusterDeadLetters.MAX_PAGE_SIZE),
+                                keyword("after", STRING))
+                        .onEveryNode(new ClusterDeadLetters.Listing())
                         .returns(DEAD_LETTER.list())
                         .route("GET /bridges/{mapping}/dead_letters")
                         .handledBy(this::listDeadLetters),
                 onMaster("bridge.dead_letter.replay", "Replay and count dead letters", name, ids)
-                        .onNode()
+                        .onEveryNode(new ClusterDeadLetters.Change("replayed"))
                         .returns(INTEGER)
                         .route("POST /bridges/{mapping}/dead_letters")
                         .handledBy(this::replay),
                 onMaster("bridge.dead_letter.purge", "Purge and count dead letters", name, ids)
-                        .onNode()
+                        .onEveryNode(new ClusterDeadLetters.Change("purged"))
                         .returns(INTEGER)
                         .route("DELETE /bridges/{mapping}/dead_letters")
                         .handledBy(this::purge));
@@ -485,9 +492,16 @@ final class BridgeProcedures {
 
     private CompletionStage<Payload> listDeadLetters(ManagementCall call) {
         RunningMapping mapping = runningMapping(call);
-        int limit = (int) call.longKwarg("limit", MAX_PAGE_SIZE, 100);
+        int limit = ClusterDeadLetters.limit(call);
         long after = call.longKwarg("after", Long.MAX_VALUE, 0) - 1;
-        return runAsync(() -> describe(mapping, mapping.deadLetters.list(after, limit)));
+        return runAsync(
+                () -> {
+                    List<DeadLetter> page = mapping.deadLetters.list(after, limit);
+                    boolean hasMore =
+                            !page.isEmpty()
+                                    && !mapping.deadLetters.list(page.getLast().id(), 1).isEmpty();
+                    return ClusterDeadLetters.page(describe(mapping, page), hasMore);
+                });
     }
 
     private static List<Map<String, Object>> describe(
@@ -528,23 +542,11 @@ final class BridgeProcedures {
     }
 
     /**
-     * Converts the caller's IDs, which start at 1 like WAMP IDs, to internal IDs. An empty list
-     * selects all dead letters. A keyword argument is accepted too, because ignoring it would
-     * select all.
+     * Converts the numbers of this node, which start at 1, to internal IDs. An empty list selects
+     * all dead letters.
      */
     private static List<Long> ids(ManagementCall call) {
-        Object ids = call.has("ids") ? call.arguments().get("ids") : call.keywords().get("ids");
-        return switch (ids) {
-            case null -> List.of();
-            case Long id -> List.of(id - 1);
-            case List<?> list when list.stream().allMatch(Long.class::isInstance) ->
-                    list.stream().map(id -> (Long) id - 1).toList();
-            default ->
-                    throw ManagementError.exception(
-                            ManagementError.INVALID_DATATYPE,
-                            "'ids' must be an integer or a list of integers",
-                            "ids");
-        };
+        return Dict.of(call.arguments()).ids("ids").stream().map(id -> id - 1).toList();
     }
 
     /** A task that performs blocking file I/O. */

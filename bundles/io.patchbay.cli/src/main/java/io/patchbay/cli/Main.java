@@ -107,6 +107,7 @@ public final class Main {
                         ContractCommands.contract(),
                         IntegrationCommands.api(),
                         IntegrationCommands.bridge(),
+                        IntegrationCommands.relay(),
                         NodeCommands.cluster().subcommands(ToolCommands.certificates()),
                         NodeCommands.backup(),
                         NodeCommands.bundle(),

@@ -43,6 +43,7 @@ class AdminCommandsTest {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final StringWriter output = new StringWriter();
     private HttpServer server;
+    private volatile String unanswered;
 
     @BeforeEach
     void start() throws IOException {
@@ -62,6 +63,9 @@ class AdminCommandsTest {
                 (exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body)
                         .strip());
         Response response = Objects.requireNonNullElse(responses.poll(), new Response(200, "{}"));
+        if (unanswered != null) {
+            exchange.getResponseHeaders().add("X-Patchbay-Unanswered", unanswered);
+        }
         exchange.sendResponseHeaders(response.status(), 0);
         exchange.getResponseBody().write(response.body().getBytes(UTF_8));
         exchange.close();
@@ -91,7 +95,7 @@ class AdminCommandsTest {
                     grant add all call,x.y a. --deny -r shop|POST /realms/shop/grants {"uri":"a.","roles":"all","permissions":["wamp.call","x.y"],"effect":"deny"}
                     bridge add m --topic a.b -r shop|POST /bridges {"name":"m","match":{"topic":"a.b","realm":"shop"},"action":{}}
                     bridge add m --from a/b -r shop|POST /bridges {"name":"m","from":{"topics":"a/b"},"action":{"realm":"shop","type":"wamp_publish"}}
-                    bridge dead-letter purge m --id 3|DELETE /bridges/m/dead_letters?ids=3
+                    bridge dead-letter purge m --id 3 --node n2|DELETE /bridges/m/dead_letters?node=n2&ids=3
                     """)
     void buildsRequest(String line, String request) {
         assertThat(execute(line)).as("%s", output).isZero();
@@ -134,7 +138,8 @@ class AdminCommandsTest {
         assertThat(requests)
                 .containsExactly(
                         "GET /realms/shop/users?limit=1000",
-                        "GET /realms/shop/users?limit=5&after=u999");
+                        "GET /realms/shop/users?limit=5&after=u999",
+                        "GET /realms/shop/users?limit=4&after=v");
         assertThat(output.toString().lines()).hasSize(1001);
     }
 
@@ -146,17 +151,33 @@ class AdminCommandsTest {
 
         assertThat(execute("top nodes", new Terminal(keys, writer, writer, true))).isZero();
 
-        assertThat(requests).containsExactly("GET /traffic");
+        assertThat(requests).containsExactly("GET /traffic?node=*");
     }
 
-    @Test
-    void printsOwnQuotasIfTrafficIsUnavailable() {
-        responses.add(new Response(200, "{\"node\":\"n1\"}"));
-        responses.add(new Response(403, "{\"message\":\"not granted\"}"));
+    @ParameterizedTest
+    @CsvSource({
+        "bridge list",
+        "bridge status m",
+        "bridge dead-letter list m",
+        "bridge link list",
+        "relay list",
+        "contract list",
+        "bundle list",
+        "feature list",
+        "cluster problems",
+        "session list",
+        "realm quotas shop",
+        "failures"
+    })
+    void coversAllNodesAndFailsIfOneDoesNotAnswer(String line) {
+        assertThat(execute(line + " --node n2")).as("%s", output).isZero();
+        unanswered = "n3";
 
-        assertThat(execute("realm quotas shop")).isZero();
+        assertThat(execute(line)).isEqualTo(1);
 
-        assertThat(output.toString()).contains("other nodes are not shown", "\"n1\"");
+        assertThat(requests.getFirst()).contains("n2");
+        assertThat(requests.getLast()).containsAnyOf("node=*", "\"node\":\"*\"");
+        assertThat(output.toString()).contains("no answer from: n3");
     }
 
     @Test

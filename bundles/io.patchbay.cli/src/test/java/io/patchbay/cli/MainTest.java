@@ -139,7 +139,7 @@ class MainTest {
         Files.createDirectories(base.resolve("nodes/n1"));
 
         assertThat(execute(false, "cluster status")).isEqualTo(3);
-        assertThat(err.toString()).contains("no unnamed router is running", "n1 with --node");
+        assertThat(err.toString()).contains("no unnamed router is running", "n1 with --name");
     }
 
     @Test

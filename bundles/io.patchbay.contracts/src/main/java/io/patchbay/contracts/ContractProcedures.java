@@ -13,9 +13,14 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
+import io.patchbay.wamp.Dict;
 
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -62,8 +67,9 @@ final class ContractProcedures {
     private static final Schema STATUS =
             CONTRACT.extend("ContractStatus")
                     .required(
-                            INTEGER.describedAs("On this node, since the document was loaded."),
+                            INTEGER.describedAs("Since each node loaded the document."),
                             "violations")
+                    .required(Schema.mapOf(INTEGER), "violations_by_node")
                     .optional(
                             object().required(STRING, "time", "message")
                                     .required(INTEGER, "session"),
@@ -102,7 +108,11 @@ final class ContractProcedures {
                         .route("DELETE /interfaces/{interface}", 204)
                         .runs(call -> catalog.delete(call.stringArg(ID))),
                 inRealm("contract.list", "List the contracts", Parameter.SEARCH)
-                        .onNode()
+                        .onEveryNode(
+                                (call, results) ->
+                                        results.rowsBy("kind", "match_policy", "uri").stream()
+                                                .map(ContractProcedures::total)
+                                                .toList())
                         .returns(STATUS.list())
                         .route("GET /realms/{realm}/contracts")
                         .answers(this::list),
@@ -135,6 +145,23 @@ final class ContractProcedures {
                 .filter(entry -> filter.test(entry.contract().uri().toString()))
                 .map(ContractProcedures::status)
                 .toList();
+    }
+
+    /** Adds up the violations of one contract, and keeps the latest. */
+    private static Map<String, Object> total(List<Dict> nodes) {
+        Dict latest =
+                Collections.max(nodes, Comparator.comparing(ContractProcedures::lastViolationTime));
+        var byNode = new TreeMap<String, Long>();
+        nodes.forEach(row -> byNode.put(row.string("node", ""), row.integer("violations", 0)));
+        return latest.without("node")
+                .with("violations", byNode.values().stream().mapToLong(Long::longValue).sum())
+                .with("violations_by_node", byNode)
+                .asMap();
+    }
+
+    private static Instant lastViolationTime(Dict status) {
+        String time = status.dict("last_violation").string("time");
+        return time == null ? Instant.MIN : Instant.parse(time);
     }
 
     private static Map<String, Object> status(CatalogEntry entry) {

@@ -10,10 +10,8 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.RouterHost;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.plugin.Providers;
-import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The settings, serializers, plug-ins and counters shared by all sessions. Thread-safe. */
@@ -42,7 +39,7 @@ final class RouterContext implements RouterHost {
     private final InterceptorRegistry interceptors = new InterceptorRegistry(this::isDraining);
     private final LoopRegistry loops = new LoopRegistry();
     private final RouterCounters counters = new RouterCounters();
-    private final Map<Uri, NodeQueries.Handler> queryHandlers = new ConcurrentHashMap<>();
+
     private final HybridLogicalClock clock = HybridLogicalClock.ofMicros(InstantSource.system());
     private volatile CoreSettings settings = CoreSettings.DEFAULT;
     private volatile SessionLimits channelLimits =
@@ -146,11 +143,6 @@ final class RouterContext implements RouterHost {
     @Override
     public CompletableFuture<Void> authorizersAvailable() {
         return authorizers.available();
-    }
-
-    @Override
-    public Map<Uri, NodeQueries.Handler> queryHandlers() {
-        return queryHandlers;
     }
 
     AuthorizerRegistry authorizerRegistry() {

@@ -8,12 +8,10 @@ import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionAcceptor;
-import io.patchbay.core.meta.BundleQueries;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.RealmTrafficView;
 import io.patchbay.core.session.PluginVetoes;
 import io.patchbay.spi.cluster.ClusterProtocol;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.traffic.TrafficSource;
@@ -79,9 +77,7 @@ public final class RouterServices {
         register(SessionTerminator.class, router.realms());
         register(AuthorizerPlugins.class, new PluginVetoes(router.context()));
         register(TrafficSource.class, RealmTrafficView.sourceOf(router.realms()));
-        register(
-                NodeQueries.class,
-                new BundleQueries(router.realms(), router.context().queryHandlers()));
+
         this.taps =
                 bundle.registerService(EventTaps.class, router.realms().taps(), new Hashtable<>());
         register(ManagementProcedures.class, new RoutingProcedures(router.realms()));

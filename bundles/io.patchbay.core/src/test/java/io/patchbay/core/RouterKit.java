@@ -42,7 +42,6 @@ import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
@@ -110,7 +109,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
             new RealmRegistry(memory, eventLogs, peerNodes, MetaEvents::new, MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
     private final RouterCounters counters = new RouterCounters();
-    private final Map<Uri, NodeQueries.Handler> queryHandlers = new ConcurrentHashMap<>();
+
     private final HybridLogicalClock clock = HybridLogicalClock.ofMicros(this::now);
     private final List<Authorizer> authorizers = new ArrayList<>();
     private final InterceptorRegistry interceptors = new InterceptorRegistry(() -> true);
@@ -575,11 +574,6 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
 
     public InterceptorRegistry interceptorRegistry() {
         return interceptors;
-    }
-
-    @Override
-    public Map<Uri, NodeQueries.Handler> queryHandlers() {
-        return queryHandlers;
     }
 
     @Override

@@ -4,34 +4,29 @@ import static io.patchbay.api.management.ManagementProcedure.onMaster;
 import static io.patchbay.api.management.Parameter.keyword;
 import static io.patchbay.api.management.Schema.STRING;
 
-import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Schema;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
-import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Provides {@code bondy.cluster.health}, from which the console derives the alarms of all nodes.
  */
 @Component(immediate = true)
 public final class HealthProcedures implements ManagementProcedures {
-    private static final Uri QUERY = Uri.of("bondy.cluster.health");
+
     private static final String METRICS = "metrics";
     private static final String PROBLEMS = "problems";
     private static final String SAMPLES = "samples";
@@ -40,20 +35,11 @@ public final class HealthProcedures implements ManagementProcedures {
     private static final String UNANSWERED = "unanswered_nodes";
     private static final int MAX_PROBLEMS = 100;
 
-    private final NodeQueries nodes;
     private final MetricsRoute metrics;
-    private final ListenerRegistration registration;
 
     @Activate
-    public HealthProcedures(@Reference NodeQueries nodes, @Reference MetricsRoute metrics) {
-        this.nodes = nodes;
+    public HealthProcedures(@Reference MetricsRoute metrics) {
         this.metrics = metrics;
-        this.registration =
-                nodes.register(
-                        QUERY,
-                        (realm, query) ->
-                                CompletableFuture.supplyAsync(
-                                        () -> answer(query), Thread::startVirtualThread));
     }
 
     @Override
@@ -75,41 +61,33 @@ public final class HealthProcedures implements ManagementProcedures {
                                 "cluster.health",
                                 "Get the problems and some metrics of all nodes",
                                 keyword(METRICS, STRING.describedAs("Comma-separated names")))
-                        .replicated()
+                        .onEveryNode((call, results) -> merge(results))
                         .returns(
                                 Schema.object("ClusterHealth")
                                         .required(Schema.mapOf(node), NODES)
                                         .required(STRING, LOCAL_NODE)
                                         .required(STRING.list(), UNANSWERED))
                         .route("GET /cluster/health")
-                        .runs(this::gather));
+                        .runs(
+                                call ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> answer(call), Thread::startVirtualThread)));
     }
 
-    private CompletionStage<?> gather(ManagementCall call) {
-        Map<String, Object> query = Map.of(METRICS, call.stringKwarg(METRICS, ""));
-        return nodes.askAll(call.caller(), call.realm(), QUERY, query)
-                .thenApply(HealthProcedures::merge);
-    }
-
-    private static Map<String, Object> merge(NodeQueries.Answers answers) {
+    private static Map<String, Object> merge(NodeResults answers) {
         var byNode = new TreeMap<String, Object>();
         answers.byNode().forEach((node, answer) -> byNode.put(node, answer.asMap()));
         return Map.of(
                 NODES, byNode, LOCAL_NODE, answers.localNode(), UNANSWERED, answers.unanswered());
     }
 
-    private Map<String, Object> answer(Dict query) {
-        var sink = new SelectingSink(List.of(query.string(METRICS, "").split(",")));
+    private Map<String, Object> answer(ManagementCall call) {
+        var sink = new SelectingSink(List.of(call.stringKwarg(METRICS, "").split(",")));
         metrics.collect(sink);
         return Map.of(
                 PROBLEMS,
                 NodeHealth.problems().stream().limit(MAX_PROBLEMS).map(Problem::toMap).toList(),
                 SAMPLES,
                 sink.samples());
-    }
-
-    @Deactivate
-    void deactivate() {
-        registration.close();
     }
 }

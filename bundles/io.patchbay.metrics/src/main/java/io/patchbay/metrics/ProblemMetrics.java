@@ -3,6 +3,7 @@ package io.patchbay.metrics;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
+import io.patchbay.support.health.ProblemKind;
 
 import java.util.List;
 
@@ -12,15 +13,12 @@ final class ProblemMetrics implements MetricSource {
     public void collect(Sink sink) {
         List<Problem> problems = NodeHealth.problems();
         sink.gauge("patchbay_problems", "Current problems of the node", problems.size());
-        for (Problem problem : problems) {
-            String[] labels = {
-                "kind", problem.kind().label(),
-                "severity", problem.kind().severity().label(),
-                "subject", problem.subject()
-            };
+        // Metrics need no login, so they omit the subjects, which name topics and files.
+        for (ProblemKind kind : problems.stream().map(Problem::kind).distinct().toList()) {
+            String[] labels = {"kind", kind.label(), "severity", kind.severity().label()};
             sink.gauge(
                     "patchbay_problem_info",
-                    "Always 1; one series for each current problem",
+                    "Always 1; one series for each kind of current problem",
                     1,
                     labels);
         }

@@ -10,12 +10,14 @@ import static io.patchbay.api.management.Schema.STRING;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
+import io.patchbay.wamp.Dict;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -71,7 +73,7 @@ record RelayProcedures(
                                                 .map(RelayProcedures::redact)
                                                 .toList()),
                 onMaster("router.bridge.status", "Get the relays' status", optional(NAME, STRING))
-                        .onNode()
+                        .onEveryNode(RelayProcedures::mergeStatus)
                         .returns(OBJECT)
                         .readOnly()
                         .answers(this::status),
@@ -132,6 +134,31 @@ record RelayProcedures(
         var byName = new TreeMap<String, Object>();
         specs.all().values().forEach(spec -> byName.put(spec.name(), relays.status(spec)));
         return byName;
+    }
+
+    /** Takes the status of each relay from the node that runs it, or else from this node. */
+    private static Object mergeStatus(ManagementCall call, NodeResults results) {
+        var byName = new TreeMap<String, Map<String, Object>>();
+        results.byNode()
+                .forEach(
+                        (node, result) -> {
+                            Dict statuses = call.has(NAME) ? Dict.of(NAME, result.asMap()) : result;
+                            boolean isLocal = node.equals(results.localNode());
+                            for (String name : statuses.asMap().keySet()) {
+                                byName.merge(
+                                        name,
+                                        statuses.dict(name).asMap(),
+                                        (known, next) ->
+                                                !isRunning(known) && (isLocal || isRunning(next))
+                                                        ? next
+                                                        : known);
+                            }
+                        });
+        return call.has(NAME) ? byName.getOrDefault(NAME, Map.of()) : byName;
+    }
+
+    private static boolean isRunning(Map<String, Object> status) {
+        return "running".equals(status.get("status"));
     }
 
     private static Map<String, Object> redact(RelaySpec spec) {

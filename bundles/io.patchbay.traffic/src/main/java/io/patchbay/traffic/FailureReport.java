@@ -11,9 +11,9 @@ import static io.patchbay.traffic.Rows.REALM;
 import static io.patchbay.traffic.Rows.SEARCH;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.support.log.ClientFailure;
 import io.patchbay.wamp.Dict;
 
@@ -97,7 +97,7 @@ final class FailureReport implements Report {
     }
 
     @Override
-    public Map<String, Object> merge(Answers answers, Dict arguments) {
+    public Map<String, Object> merge(NodeResults answers, Dict arguments) {
         return newest(Rows.ofAllNodes(answers, FAILURES), arguments);
     }
 

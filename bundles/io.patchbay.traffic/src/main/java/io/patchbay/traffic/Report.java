@@ -1,9 +1,9 @@
 package io.patchbay.traffic;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.wamp.Dict;
 
 import java.util.Collection;
@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A view of one realm or of all realms that is gathered from all nodes. Its methods other than
- * {@link #parse} run on the worker thread.
+ * A view of one realm or of all realms that is gathered from all nodes. Only {@link #answer} runs
+ * on the worker thread.
  */
 interface Report {
     /** The part of a node that a query concerns. */
@@ -40,5 +40,5 @@ interface Report {
     Map<String, Object> answer(Scope scope, Dict arguments);
 
     /** Combines the answers of all nodes. */
-    Map<String, Object> merge(Answers answers, Dict arguments);
+    Map<String, Object> merge(NodeResults answers, Dict arguments);
 }

@@ -2,8 +2,8 @@ package io.patchbay.traffic;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Schema;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.wamp.Dict;
 
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ final class Rows {
     }
 
     /** Returns the rows of all nodes, each with the name of its node. */
-    static Stream<Map<String, Object>> ofAllNodes(Answers answers, String key) {
+    static Stream<Map<String, Object>> ofAllNodes(NodeResults answers, String key) {
         return answers.byNode().entrySet().stream()
                 .flatMap(
                         answer ->

@@ -13,10 +13,10 @@ import static io.patchbay.traffic.Rows.SEARCH;
 import static io.patchbay.traffic.Rows.SORT;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.Session;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.spi.traffic.SessionCounters.Measure;
 import io.patchbay.spi.traffic.TrafficSource.SessionView;
@@ -223,7 +223,7 @@ final class SessionReport implements Report {
     }
 
     @Override
-    public Map<String, Object> merge(Answers answers, Dict arguments) {
+    public Map<String, Object> merge(NodeResults answers, Dict arguments) {
         return Map.of(
                 TOTAL,
                         answers.byNode().values().stream()

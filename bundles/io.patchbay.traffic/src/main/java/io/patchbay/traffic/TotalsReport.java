@@ -8,9 +8,9 @@ import static io.patchbay.traffic.Rows.REALM;
 import static io.patchbay.traffic.Rows.number;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.traffic.History.Series;
 import io.patchbay.wamp.Dict;
 
@@ -113,7 +113,7 @@ final class TotalsReport implements Report {
     }
 
     @Override
-    public Map<String, Object> merge(Answers answers, Dict arguments) {
+    public Map<String, Object> merge(NodeResults answers, Dict arguments) {
         var byTime = new TreeMap<Long, Map<String, Object>>();
         var byRealm = new TreeMap<String, Map<String, Object>>();
         long now = System.currentTimeMillis();

@@ -12,11 +12,11 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.WampException;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.crypto.RandomSecrets;
@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +40,7 @@ import java.util.stream.Stream;
  * The {@code bondy.trace.*} procedures, and this node's answers to them. Each node buffers its own
  * steps, and a cursor holds the reader's position on each, so any node can serve any call.
  */
-record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
+record TraceProcedures(NodeTraffic node, QueryWorker queries) {
     private static final String START = "trace.start";
     private static final String READ = "trace.read";
     private static final String STOP = "trace.stop";
@@ -88,15 +87,20 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                                 START,
                                 "Start to trace the messages of a user, session or URI",
                                 required("data", REQUEST))
-                        .replicated()
+                        .onEveryNode(
+                                new QueryAggregator(
+                                        TraceProcedures::parseStart,
+                                        (call, answers) -> union(answers)))
                         .returns(
                                 Rows.resultType("Trace")
                                         .required(STRING, ID)
                                         .required(INTEGER, "expires"))
                         .route("POST /realms/{realm}/traces", 201)
-                        .runs(this::start),
+                        .runs(call -> queries.answer(call, this::startLocally)),
                 inRealm(READ, "Read the steps of a trace", id, keyword(AFTER, STRING))
-                        .replicated()
+                        .onEveryNode(
+                                new QueryAggregator(
+                                        TraceProcedures::parseRead, TraceProcedures::merge))
                         .returns(
                                 Rows.resultType("TracePage")
                                         .required(STEP.list(), STEPS)
@@ -104,32 +108,28 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                                         .required(BOOLEAN, RUNNING)
                                         .required(INTEGER, SKIPPED))
                         .route("GET /realms/{realm}/traces/{id}")
-                        .runs(this::read),
+                        .runs(call -> queries.answer(call, this::readLocally)),
                 inRealm(STOP, "Stop a trace, and return what it has traced", id)
-                        .replicated()
+                        .onEveryNode(
+                                new QueryAggregator(
+                                        call -> Map.of(ID, call.stringArg(ID)),
+                                        (call, answers) -> mergeStop(answers)))
                         .returns(
                                 Rows.resultType("StoppedTrace")
                                         .required(STRING, "uri")
                                         .optional(STRING, "authid")
                                         .optional(INTEGER, "session"))
                         .route("DELETE /realms/{realm}/traces/{id}")
-                        .runs(this::stop));
+                        .runs(call -> queries.answer(call, this::stopLocally)));
     }
 
-    /** Starts to answer the queries of all nodes. */
-    void answerQueries() {
-        cluster.answer(START, this::startLocally);
-        cluster.answer(READ, this::readLocally);
-        cluster.answer(
-                STOP,
-                (realm, arguments) -> {
-                    Optional<Trace> trace = find(realm, arguments);
-                    trace.ifPresent(found -> node.traces.stop(found, System.nanoTime()));
-                    return trace.map(found -> found.filter.describe()).orElse(Map.of());
-                });
+    private Map<String, Object> stopLocally(Uri realm, Dict arguments) {
+        Optional<Trace> trace = find(realm, arguments);
+        trace.ifPresent(found -> node.traces.stop(found, System.nanoTime()));
+        return trace.map(found -> found.filter.describe()).orElse(Map.of());
     }
 
-    private CompletionStage<?> start(ManagementCall call) {
+    private static Map<String, Object> parseStart(ManagementCall call) {
         Map<String, Object> arguments = parse(call);
         if (arguments.get(PAYLOADS) instanceof Boolean wanted && wanted && !mayReadPayloads(call)) {
             throw ManagementError.exception(
@@ -139,8 +139,7 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
         String id = RandomSecrets.base64Url(ID_BYTES);
         arguments.put(ID, id);
         arguments.put(OPERATOR, call.caller().realm().equals(RealmDirectory.MASTER));
-        long expires = System.currentTimeMillis() + 1000 * Dict.of(arguments).integer(DURATION, 0);
-        return cluster.ask(call, START, arguments, answers -> Map.of(ID, id, "expires", expires));
+        return arguments;
     }
 
     private static Map<String, Object> parse(ManagementCall call) {
@@ -172,21 +171,16 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                         System.nanoTime()
                                 + TimeUnit.SECONDS.toNanos(arguments.integer(DURATION, 0)));
         node.traces.start(arguments.string(ID, ""), trace);
-        return Map.of();
+        long expires = System.currentTimeMillis() + 1000 * arguments.integer(DURATION, 0);
+        return Map.of(ID, arguments.string(ID, ""), "expires", expires);
     }
 
     private Optional<Trace> find(Uri realm, Dict arguments) {
         return node.traces.find(node.realm(realm), arguments.string(ID, ""));
     }
 
-    private CompletionStage<?> read(ManagementCall call) {
-        Map<String, Object> positions = parseCursor(call.stringKwarg(AFTER, ""));
-        boolean showsPayloads = mayReadPayloads(call);
-        return cluster.ask(
-                call,
-                READ,
-                Map.of(ID, call.stringArg(ID), AFTER, positions),
-                answers -> merge(answers, positions, showsPayloads));
+    private static Map<String, Object> parseRead(ManagementCall call) {
+        return Map.of(ID, call.stringArg(ID), AFTER, parseCursor(call.stringKwarg(AFTER, "")));
     }
 
     private Map<String, Object> readLocally(Uri realm, Dict arguments) {
@@ -206,17 +200,16 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
                 trace.isRunning());
     }
 
-    private static Map<String, Object> merge(
-            Answers answers, Map<String, Object> before, boolean showsPayloads) {
+    private static Map<String, Object> merge(ManagementCall call, NodeResults answers) {
         List<String> missing = nodesWithoutTrace(answers);
-        var positions = new TreeMap<>(before);
+        var positions = new TreeMap<>(parseCursor(call.stringKwarg(AFTER, "")));
         Collection<Dict> pages = answers.byNode().values();
         pages.forEach(page -> positions.putAll(page.dict(POSITION).asMap()));
         List<Map<String, Object>> steps =
                 Rows.ofAllNodes(answers, STEPS)
                         .sorted(Comparator.comparingDouble(step -> Rows.number(step, "time_us")))
                         .toList();
-        if (!showsPayloads) {
+        if (!mayReadPayloads(call)) {
             steps.forEach(step -> step.remove(Trace.PAYLOAD));
         }
         return Map.of(
@@ -251,23 +244,16 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
     }
 
     /** Reports success only if all nodes have stopped, so that the caller can repeat the call. */
-    private CompletionStage<?> stop(ManagementCall call) {
-        return cluster.ask(
-                call,
-                STOP,
-                Map.of(ID, call.stringArg(ID)),
-                answers -> {
-                    nodesWithoutTrace(answers);
-                    if (!answers.unanswered().isEmpty()) {
-                        throw ManagementError.exception(
-                                WampError.UNAVAILABLE,
-                                "nodes %s did not respond; there the trace ends by itself"
-                                        .formatted(answers.unanswered()));
-                    }
-                    var filter = new HashMap<String, Object>();
-                    answers.byNode().values().forEach(answer -> filter.putAll(answer.asMap()));
-                    return filter;
-                });
+    private static Map<String, Object> mergeStop(NodeResults answers) {
+        nodesWithoutTrace(answers);
+        answers.requireAll("stopped the trace");
+        return union(answers);
+    }
+
+    private static Map<String, Object> union(NodeResults answers) {
+        var members = new HashMap<String, Object>();
+        answers.byNode().values().forEach(answer -> members.putAll(answer.asMap()));
+        return members;
     }
 
     /**
@@ -275,7 +261,7 @@ record TraceProcedures(NodeTraffic node, ClusterQueries cluster) {
      *
      * @throws WampException if no node has the trace
      */
-    private static List<String> nodesWithoutTrace(Answers answers) {
+    private static List<String> nodesWithoutTrace(NodeResults answers) {
         List<String> unaware =
                 answers.byNode().entrySet().stream()
                         .filter(answer -> answer.getValue().isEmpty())

@@ -4,7 +4,6 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.spi.traffic.TrafficSource;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.log.ClientFailure;
@@ -26,19 +25,16 @@ public final class TrafficComponent implements ManagementProcedures {
 
     private final DedicatedEventLoop worker = new DedicatedEventLoop("patchbay-traffic");
     private final NodeTraffic node;
-    private final ClusterQueries cluster;
+    private final QueryWorker queries = new QueryWorker(worker);
     private final List<ListenerRegistration> listeners;
 
     @Activate
-    public TrafficComponent(
-            @Reference TrafficSource source,
-            @Reference NodeQueries nodes,
-            @Reference LocalSessions sessions) {
+    public TrafficComponent(@Reference TrafficSource source, @Reference LocalSessions sessions) {
+
         this.node = new NodeTraffic(source);
-        this.cluster = new ClusterQueries(nodes, worker);
+
         this.listeners = List.of(sessions.watch(node), ClientFailure.listen(node::onFailure));
-        new TrafficProcedures(node, cluster).answerQueries();
-        new TraceProcedures(node, cluster).answerQueries();
+
         worker.execute(this::tick);
     }
 
@@ -54,14 +50,14 @@ public final class TrafficComponent implements ManagementProcedures {
     @Override
     public List<ManagementProcedure> procedures() {
         return Stream.concat(
-                        new TrafficProcedures(node, cluster).procedures().stream(),
-                        new TraceProcedures(node, cluster).procedures().stream())
+                        new TrafficProcedures(node, queries).procedures().stream(),
+                        new TraceProcedures(node, queries).procedures().stream())
                 .toList();
     }
 
     @Deactivate
     void deactivate() {
-        cluster.close();
+
         listeners.forEach(ListenerRegistration::close);
         node.close();
         worker.stopAndAwait();

@@ -9,17 +9,19 @@ import static io.patchbay.api.management.Schema.STRING;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.WampException;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.spi.traffic.TrafficSource;
 import io.patchbay.spi.traffic.TrafficSource.Entries;
 import io.patchbay.spi.traffic.TrafficSource.SessionView;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The {@code bondy.traffic.*} procedures, and this node's answers to them. */
-record TrafficProcedures(NodeTraffic node, ClusterQueries cluster) {
+record TrafficProcedures(NodeTraffic node, QueryWorker queries) {
     private static final List<Report> REPORTS =
             List.of(new TotalsReport(), new SessionReport(), new UriReport(), new FailureReport());
     private static final String GET_SESSION = "traffic.session";
@@ -40,16 +42,16 @@ record TrafficProcedures(NodeTraffic node, ClusterQueries cluster) {
             Parameter[] parameters = report.parameters().toArray(Parameter[]::new);
             procedures.add(
                     inRealm(ofRealm(report), report.summary(), parameters)
-                            .replicated()
+                            .onEveryNode(aggregator(report))
                             .returns(report.resultType())
                             .route("GET /realms/{realm}/traffic" + report.path())
-                            .runs(call -> run(call, report, ofRealm(report))));
+                            .runs(call -> run(call, report, false)));
             procedures.add(
                     onMaster(ofAllRealms(report), report.summary() + " of all realms", parameters)
-                            .replicated()
+                            .onEveryNode(aggregator(report))
                             .returns(report.resultType())
                             .route("GET /traffic" + report.path())
-                            .runs(call -> run(call, report, ofAllRealms(report))));
+                            .runs(call -> run(call, report, true)));
         }
         Schema entry = Schema.object().required(INTEGER, "id").required(STRING, "uri", "match");
         procedures.add(
@@ -57,7 +59,10 @@ record TrafficProcedures(NodeTraffic node, ClusterQueries cluster) {
                                 GET_SESSION,
                                 "Get the traffic, subscriptions and registrations of a session",
                                 required(SESSION, INTEGER))
-                        .replicated()
+                        .onEveryNode(
+                                new QueryAggregator(
+                                        call -> Map.of(SESSION, call.idArg(SESSION)),
+                                        TrafficProcedures::findSession))
                         .returns(
                                 SessionReport.ROW
                                         .extend("SessionActivity")
@@ -78,49 +83,41 @@ record TrafficProcedures(NodeTraffic node, ClusterQueries cluster) {
         return "traffic.all." + report.name();
     }
 
-    /** Starts to answer the queries of all nodes. */
-    void answerQueries() {
-        for (Report report : REPORTS) {
-            cluster.answer(
-                    ofRealm(report),
-                    (realm, arguments) ->
-                            report.answer(
-                                    new Report.Scope(node, List.of(node.realm(realm)), false),
-                                    arguments));
-            cluster.answer(
-                    ofAllRealms(report),
-                    (master, arguments) ->
-                            report.answer(new Report.Scope(node, node.realms(), true), arguments));
-        }
-        cluster.answerLater(
-                GET_SESSION,
-                (realm, arguments) ->
-                        node.realm(realm)
-                                .view
-                                .session(arguments.integer(SESSION, 0))
-                                .map(TrafficProcedures::describe)
-                                .orElseGet(() -> CompletableFuture.completedStage(Map.of())));
+    private static QueryAggregator aggregator(Report report) {
+        return new QueryAggregator(
+                report::parse,
+                (call, answers) -> report.merge(answers, Dict.of(report.parse(call))));
     }
 
-    private CompletionStage<?> run(ManagementCall call, Report report, String name) {
-        Map<String, Object> arguments = report.parse(call);
-        return cluster.ask(
-                call, name, arguments, answers -> report.merge(answers, Dict.of(arguments)));
+    private CompletionStage<?> run(ManagementCall call, Report report, boolean isAllRealms) {
+        return queries.answer(
+                call,
+                (realm, arguments) -> {
+                    Collection<RealmTraffic> realms =
+                            isAllRealms ? node.realms() : List.of(node.realm(realm));
+                    return report.answer(new Report.Scope(node, realms, isAllRealms), arguments);
+                });
     }
 
     private CompletionStage<?> getSession(ManagementCall call) {
-        long id = call.idArg(SESSION);
-        return cluster.ask(
-                call,
-                GET_SESSION,
-                Map.of(SESSION, id),
-                answers ->
-                        Rows.ofAllNodes(answers, FOUND)
-                                .findAny()
-                                .orElseThrow(() -> notFound(id, answers)));
+        return queries.answer(call, this::describeSession).thenCompose(answer -> answer);
     }
 
-    private static WampException notFound(long id, Answers answers) {
+    private CompletionStage<Map<String, Object>> describeSession(Uri realm, Dict arguments) {
+        return node.realm(realm)
+                .view
+                .session(arguments.integer(SESSION, 0))
+                .map(TrafficProcedures::describe)
+                .orElseGet(() -> CompletableFuture.completedStage(Map.of()));
+    }
+
+    private static Map<String, Object> findSession(ManagementCall call, NodeResults answers) {
+        return Rows.ofAllNodes(answers, FOUND)
+                .findAny()
+                .orElseThrow(() -> notFound(call.idArg(SESSION), answers));
+    }
+
+    private static WampException notFound(long id, NodeResults answers) {
         String text =
                 answers.unanswered().isEmpty()
                         ? "there is no session " + id

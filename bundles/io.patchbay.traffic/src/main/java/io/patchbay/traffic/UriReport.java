@@ -13,9 +13,9 @@ import static io.patchbay.traffic.Rows.SORT;
 import static io.patchbay.traffic.Rows.number;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.spi.cluster.NodeQueries.Answers;
 import io.patchbay.spi.traffic.TrafficMonitor.UriKind;
 import io.patchbay.traffic.UriTable.Counts;
 import io.patchbay.traffic.UriTable.Usage;
@@ -138,7 +138,7 @@ final class UriReport implements Report {
     }
 
     @Override
-    public Map<String, Object> merge(Answers answers, Dict arguments) {
+    public Map<String, Object> merge(NodeResults answers, Dict arguments) {
         var byUri = new TreeMap<String, Map<String, Object>>();
         Rows.ofAllNodes(answers, URIS)
                 .forEach(

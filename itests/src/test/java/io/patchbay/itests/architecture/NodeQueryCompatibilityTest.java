@@ -6,6 +6,8 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.NodeAggregator;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSessions;
@@ -15,7 +17,6 @@ import io.patchbay.json.Json;
 import io.patchbay.management.wamp.AuditLogProcedures;
 import io.patchbay.metrics.HealthProcedures;
 import io.patchbay.metrics.MetricsRoute;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TrafficMonitor;
@@ -52,13 +53,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Checks every query of {@link NodeQueries} against the arguments and the answer of each supported
- * version. Their values vary, so a sample fixes the keys and the types.
+ * Checks the traffic, trace, audit and health queries against the arguments and the answer of each
+ * supported version. Their values vary, so a sample fixes the keys and the types.
  */
 @Isolated // raises a problem, which is global state
 class NodeQueryCompatibilityTest {
@@ -73,32 +73,13 @@ class NodeQueryCompatibilityTest {
     /** The objects whose keys are random. */
     private static final Set<String> CURSORS = Set.of("after", "position");
 
-    private final Queries queries = new Queries();
     private final ProblemReporter problems = new ProblemReporter();
     private final List<ManagementProcedures> components = new ArrayList<>();
     private TrafficMonitor monitor;
     private String traceId = "";
 
-    /** Gets the only answer to a query from a function. */
-    private static final class Queries implements NodeQueries {
-        /** In the order of registration, in which a trace is started, read and stopped. */
-        final Map<String, Handler> handlers = new LinkedHashMap<>();
-
-        Function<Map<String, Object>, Map<String, Object>> otherNode;
-
-        @Override
-        public ListenerRegistration register(Uri name, Handler handler) {
-            handlers.put(name.toString(), handler);
-            return () -> {};
-        }
-
-        @Override
-        public CompletionStage<Answers> askAll(
-                Session caller, Uri realm, Uri name, Map<String, Object> arguments) {
-            var byNode = new TreeMap<>(Map.of("n2", Dict.of(otherNode.apply(arguments))));
-            return CompletableFuture.completedStage(new Answers("n1", byNode, List.of()));
-        }
-    }
+    /** In the order of declaration, in which a trace is started, read and stopped. */
+    private final Map<String, ManagementProcedure> procedures = new LinkedHashMap<>();
 
     @BeforeEach
     void start() throws IOException {
@@ -113,9 +94,12 @@ class NodeQueryCompatibilityTest {
                             ((LocalSessions.RealmListener) arguments[0]).opened(REALM);
                             return (ListenerRegistration) () -> {};
                         });
-        components.add(new TrafficComponent(uri -> Optional.of(realm()), queries, sessions));
-        components.add(new AuditLogProcedures(queries));
-        components.add(new HealthProcedures(queries, new MetricsRoute()));
+        components.add(new TrafficComponent(uri -> Optional.of(realm()), sessions));
+        components.add(new AuditLogProcedures());
+        components.add(new HealthProcedures(new MetricsRoute()));
+        components.stream()
+                .flatMap(component -> component.procedures().stream())
+                .forEach(each -> procedures.put(each.operation().uri(), each));
         monitor.onCallEnded(Uri.of("com.example.procedure"), 1, 1, WampError.UNAVAILABLE);
         ClientFailure.ofEnd(ClientFailure.Kind.DISCONNECT, session(SESSION), "reset").report();
     }
@@ -123,11 +107,9 @@ class NodeQueryCompatibilityTest {
     @AfterEach
     void stop() throws ReflectiveOperationException {
         problems.close();
-        for (ManagementProcedures component : components) {
-            Method deactivate = component.getClass().getDeclaredMethod("deactivate");
-            deactivate.setAccessible(true);
-            deactivate.invoke(component);
-        }
+        Method deactivate = TrafficComponent.class.getDeclaredMethod("deactivate");
+        deactivate.setAccessible(true);
+        deactivate.invoke(components.getFirst());
     }
 
     private static <T> T stub(Class<T> type, BiFunction<String, Object[], Object> results) {
@@ -188,29 +170,16 @@ class NodeQueryCompatibilityTest {
         monitor.onStep(
                 new TraceStep(
                         TraceStep.Kind.ROUTED, request, receiver, () -> "sent", Payload.of(1L)));
-        NodeQueries.Handler handler = queries.handlers.get(query);
-        assertThat(handler).as(query).isNotNull();
-        return handler.answer(REALM, Dict.of(arguments)).toCompletableFuture().join();
+        var call = new ManagementCall(session(1), REALM, arguments, arguments);
+        Payload answer = procedures.get(query).handler().handle(call).toCompletableFuture().join();
+        return Dict.copyOf((Map<?, ?>) answer.args().getFirst()).asMap();
     }
 
     /** Calls the procedure that has the name of a query, and returns a sample. */
     private Map<String, Object> call(
             String query, Function<Map<String, Object>, Map<String, Object>> otherNode) {
         var sample = new TreeMap<String, Object>();
-        queries.otherNode =
-                arguments -> {
-                    Map<String, Object> answer = otherNode.apply(arguments);
-                    sample.put(ARGUMENTS, arguments);
-                    sample.put(ANSWER, answer);
-                    traceId = Dict.of(arguments).string("id", traceId);
-                    return answer;
-                };
-        ManagementProcedure procedure =
-                components.stream()
-                        .flatMap(component -> component.procedures().stream())
-                        .filter(each -> each.operation().uri().equals(query))
-                        .findFirst()
-                        .orElseThrow();
+        NodeAggregator aggregator = procedures.get(query).aggregator();
         Map<String, Object> trace = Map.of("authid", "alice", "payloads", true);
         var call =
                 new ManagementCall(
@@ -218,14 +187,24 @@ class NodeQueryCompatibilityTest {
                         REALM,
                         Map.of("session", SESSION, "id", traceId, "data", trace),
                         Map.of("metrics", "jvm_info"));
-        Payload result = procedure.handler().handle(call).toCompletableFuture().join();
-        sample.put(RESULT, result.args().getFirst());
+        ManagementCall part = aggregator.split(call, new TreeSet<>(Set.of("n2"))).get("n2");
+        Map<String, Object> arguments = part == call ? call.keywords() : part.arguments();
+        Map<String, Object> answer = otherNode.apply(arguments);
+        traceId = Dict.of(arguments).string("id", traceId);
+        sample.put(ARGUMENTS, arguments);
+        sample.put(ANSWER, answer);
+        sample.put(
+                RESULT,
+                aggregator.merge(
+                        call,
+                        new NodeResults(
+                                "n1", new TreeMap<>(Map.of("n2", answer)), new TreeMap<>())));
         return sample;
     }
 
     private Map<String, byte[]> record() {
         var samples = new LinkedHashMap<String, byte[]>();
-        for (String query : queries.handlers.keySet()) {
+        for (String query : procedures.keySet()) {
             samples.put(query, Json.write(call(query, arguments -> answer(query, arguments))));
         }
         return samples;
@@ -278,17 +257,7 @@ class NodeQueryCompatibilityTest {
     void hasSampleOfEveryQuery() throws Exception {
         FROZEN.updateOnRequest(this::record);
 
-        var users = new ArrayList<String>();
-        for (Path file : InterNodeProtocolsTest.mainSources()) {
-            if (Files.readString(file).contains("@Reference NodeQueries")) {
-                users.add(file.getFileName().toString());
-            }
-        }
-        assertThat(components)
-                .map(component -> component.getClass().getSimpleName() + ".java")
-                .containsExactlyInAnyOrderElementsOf(users);
-        assertThat(FROZEN.ofSupportedVersions().getLast())
-                .containsOnlyKeys(queries.handlers.keySet());
+        assertThat(FROZEN.ofSupportedVersions().getLast()).containsOnlyKeys(procedures.keySet());
     }
 
     @Test

@@ -56,6 +56,21 @@ class ClusterManagementIT {
                                             .containsEntry("address", address)
                                             .containsEntry("connected", true));
             assertThat(Caller.list(admin.result("bondy.cluster.conflicts"))).isEmpty();
+            eventually()
+                    .ignoreExceptions()
+                    .untilAsserted(
+                            () ->
+                                    Cli.of(n1.process().base())
+                                            .run("log set com.example WARN --node n2"));
+            assertThat(admin.result("bondy.log.level.list"))
+                    .asString()
+                    .doesNotContain("com.example");
+            eventually()
+                    .untilAsserted(
+                            () ->
+                                    assertThat(admin.result("bondy.audit.list"))
+                                            .asString()
+                                            .contains("via=n1", "target_node=n2"));
             assertRejected(
                     admin, "bondy.error.invalid_value", "name", "bondy.cluster.forget", "n2");
 

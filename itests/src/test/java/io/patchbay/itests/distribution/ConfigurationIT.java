@@ -47,7 +47,7 @@ class ConfigurationIT {
 
             assertThat(router.problems("config_rejected"))
                     .containsOnlyKeys("io.patchbay.core.cfg", "io.patchbay.gateway.rest.cfg");
-            assertThat(router.metric("patchbay_problem_info")).isEqualTo(2);
+            assertThat(router.metric("patchbay_problems")).isEqualTo(2);
             assertThat(router.get("/ready").statusCode()).isEqualTo(204);
             assertThat(router.script("status").start().getInputStream())
                     .asString(StandardCharsets.UTF_8)

@@ -167,9 +167,14 @@ public final class RouterProcess extends TestRouter {
 
     /** Sends a GET request to the admin listener. */
     public HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return get(path, HttpRequest.newBuilder());
+    }
+
+    private HttpResponse<String> get(String path, HttpRequest.Builder request)
+            throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + port("http-admin") + path);
         try (var client = HttpClient.newHttpClient()) {
-            return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
+            return client.send(request.uri(uri).build(), BodyHandlers.ofString());
         }
     }
 
@@ -185,9 +190,15 @@ public final class RouterProcess extends TestRouter {
 
     /** Returns the messages of the node's problems of one kind, by subject. */
     public Map<String, String> problems(String kind) throws Exception {
+        String token = Files.readString(base().resolve("data/admin-token")).strip();
+        var request = HttpRequest.newBuilder().header("Authorization", "Bearer " + token);
         var messages = new HashMap<String, String>();
         for (Object each :
-                (List<?>) Json.read(get("/problems").body().getBytes(StandardCharsets.UTF_8))) {
+                (List<?>)
+                        Json.read(
+                                get("/problems", request)
+                                        .body()
+                                        .getBytes(StandardCharsets.UTF_8))) {
             if (each instanceof Map<?, ?> problem && kind.equals(problem.get("kind"))) {
                 messages.put((String) problem.get("subject"), (String) problem.get("message"));
             }

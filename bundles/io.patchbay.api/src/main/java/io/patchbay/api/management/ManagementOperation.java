@@ -70,7 +70,7 @@ public record ManagementOperation(
         /**
          * Belongs to a node. The operation runs on the called node, or on the one that the keyword
          * argument {@code node} names. If it is read-only, {@code *} selects all nodes, and the
-         * result is {@link NodeResults#rows}.
+         * result is by default {@link NodeResults#rows}.
          */
         NODE,
 

@@ -109,6 +109,12 @@ public record ManagementProcedure(
             return this;
         }
 
+        /** Like {@link #onNode()}, with another result than rows if all nodes are selected. */
+        public Builder onNode(NodeAggregator nodeAggregator) {
+            aggregator = nodeAggregator;
+            return onNode();
+        }
+
         /**
          * Declares {@link Subject#EVERY_NODE}. The handler is called as for {@link #onNode}, and
          * the declared result is that of the aggregator.

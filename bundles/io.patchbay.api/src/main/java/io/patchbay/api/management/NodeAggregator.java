@@ -1,6 +1,5 @@
 package io.patchbay.api.management;
 
-import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.Map;
@@ -18,6 +17,25 @@ public interface NodeAggregator {
     /** Returns {@link NodeResults#rows}. */
     NodeAggregator ROWS = (call, results) -> results.rows();
 
+    /** For a subject that only one node has: the first result is complete, and the others fail. */
+    NodeAggregator FIRST =
+            new NodeAggregator() {
+                @Override
+                public boolean needsAllNodes() {
+                    return false;
+                }
+
+                @Override
+                public Object merge(ManagementCall call, NodeResults results) {
+                    return results.values().values().iterator().next();
+                }
+            };
+
+    /** Returns false if the first result ends the call, and the other nodes do not matter then. */
+    default boolean needsAllNodes() {
+        return true;
+    }
+
     /**
      * Returns the call for each node, by name. A node without an entry is not called. Runs on the
      * management API thread and must not block.
@@ -29,9 +47,9 @@ public interface NodeAggregator {
     }
 
     /**
-     * Returns the result of the operation, or {@code null} if it has none. Not called if all called
-     * nodes have failed. May run concurrently, but never on an event loop. Other nodes may run
-     * another release, so unknown keys must be tolerated.
+     * Returns the result of the operation, which is ignored if none is declared. Not called if all
+     * called nodes have failed. May run concurrently, but never on an event loop. Other nodes may
+     * run another release, so unknown keys must be tolerated.
      */
-    @Nullable Object merge(ManagementCall call, NodeResults results);
+    Object merge(ManagementCall call, NodeResults results);
 }

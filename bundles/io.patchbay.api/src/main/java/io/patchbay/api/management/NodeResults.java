@@ -5,12 +5,14 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the nodes have answered to a management call. The maps must not be modified.
@@ -58,6 +60,19 @@ public record NodeResults(
                     }
                 });
         return rows;
+    }
+
+    /** Returns the {@link #rows} grouped by the values of some members, in order of appearance. */
+    public Collection<List<Dict>> rowsBy(String... keys) {
+        var groups = new LinkedHashMap<String, List<Dict>>();
+        for (Map<String, Object> row : rows()) {
+            String group =
+                    Stream.of(keys)
+                            .map(key -> String.valueOf(row.get(key)))
+                            .collect(Collectors.joining(" "));
+            groups.computeIfAbsent(group, absent -> new ArrayList<>()).add(Dict.of(row));
+        }
+        return groups.values();
     }
 
     private static Map<String, Object> row(String node, Object item) {

@@ -10,6 +10,7 @@ import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.crypto.Pem;
+import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class AdminClient {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
+    private final Invocation invocation;
     private final Connection connection;
     private final URI url;
     private final Optional<SSLContext> tls;
@@ -53,15 +55,17 @@ public final class AdminClient {
     private record Response(int status, @Nullable Object body) {}
 
     AdminClient(Invocation invocation, Connection connection) throws IOException {
-        this(connection, invocation.getDuration(Connection.TIMEOUT), true);
+        this(invocation, connection, invocation.getDuration(Connection.TIMEOUT), true);
     }
 
-    private AdminClient(Connection connection, Duration timeout, boolean logsIn)
+    private AdminClient(
+            Invocation invocation, Connection connection, Duration timeout, boolean logsIn)
             throws IOException {
+        this.invocation = invocation;
         this.connection = connection;
         this.url = connection.url(Connection.ADMIN_URL, "admin");
         this.tls = connection.tls(url);
-        this.authorization = logsIn ? authorization() : Optional.empty();
+        this.authorization = logsIn ? authorization() : readableLocalToken();
         this.timeoutMs = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
     }
 
@@ -72,8 +76,17 @@ public final class AdminClient {
      * @throws CommandException if the router is unreachable
      */
     public static @Nullable Object probe(Invocation invocation, String path) throws IOException {
-        var client = new AdminClient(Connection.local(invocation), PROBE_TIMEOUT, false);
+        var client =
+                new AdminClient(invocation, Connection.local(invocation), PROBE_TIMEOUT, false);
         return client.request("GET", path, null).body();
+    }
+
+    private Optional<String> readableLocalToken() {
+        try {
+            return Optional.of("Bearer " + connection.localInstance().adminToken());
+        } catch (CommandException e) {
+            return Optional.empty(); // another account gets no details
+        }
     }
 
     /** Sends the local token only to the URL that the local router has recorded. */
@@ -103,11 +116,24 @@ public final class AdminClient {
 
     /** Calls a management procedure that has no path of its own, and returns its first result. */
     @Nullable Object call(String procedure, Object... arguments) throws IOException {
+        return callOn(Optional.empty(), procedure, arguments);
+    }
+
+    /** Like {@link #call}, on the given node if there is one. */
+    @Nullable Object callOn(Optional<String> node, String procedure, Object... arguments)
+            throws IOException {
+        Map<String, String> keywords = node.map(name -> Map.of("node", name)).orElse(Map.of());
         Object result =
                 send(
                         "POST",
                         "/services/call",
-                        Map.of("procedure", procedure, "args", List.of(arguments)));
+                        Map.of(
+                                "procedure",
+                                procedure,
+                                "args",
+                                List.of(arguments),
+                                "kwargs",
+                                keywords));
         List<?> results = Values.array(Values.get(result, "args"));
         return results.isEmpty() ? null : results.getFirst();
     }
@@ -198,6 +224,9 @@ public final class AdminClient {
             }
         }
         int status = http.getResponseCode();
+        Optional.ofNullable(http.getHeaderField("X-Patchbay-Unanswered"))
+                .map(PercentEncoding::decode)
+                .ifPresent(invocation::reportUnanswered);
         byte[] response;
         try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
             response = in == null ? new byte[0] : in.readAllBytes();

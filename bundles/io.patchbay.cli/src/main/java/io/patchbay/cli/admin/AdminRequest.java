@@ -162,6 +162,16 @@ final class AdminRequest {
         return this;
     }
 
+    /** Adds {@code --node} to a request that by default concerns the connected node. */
+    AdminRequest onNode() {
+        return query("node", Nodes.ONE);
+    }
+
+    /** Adds {@code --node} to a request that by default concerns all nodes. */
+    AdminRequest onAllNodes() {
+        return query("node", Nodes.ALL);
+    }
+
     /** Passes an option as a query parameter. */
     AdminRequest query(String parameter, Option option) {
         query.put(parameter, option);
@@ -450,7 +460,8 @@ final class AdminRequest {
             }
             List<?> page = Values.array(call.client.get(target.toString()));
             items.addAll(page);
-            if (page.size() < size) {
+            // A page of large entries can be short without being the last.
+            if (page.isEmpty()) {
                 break;
             }
         }

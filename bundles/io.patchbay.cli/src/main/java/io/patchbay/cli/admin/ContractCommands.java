@@ -40,7 +40,8 @@ public final class ContractCommands {
                         .options(FILE, VALIDATION)
                         .exchange(ContractCommands::load)
                         .done("Loaded document {id}; its default validation is {validation}."),
-                get("list", CONTRACTS, "List the contracts, with their violations on this node.")
+                get("list", CONTRACTS, "List the contracts, with their violations.")
+                        .onAllNodes()
                         .details("With --json, the list includes the descriptions and schemas.")
                         .example("--realm todo")
                         .query("search", SecurityCommands.SEARCH)
@@ -51,6 +52,7 @@ public final class ContractCommands {
                                 "document=source",
                                 "validation",
                                 "violations",
+                                "by_node=violations_by_node",
                                 "last_violation=last_violation.message"),
                 get("documents", "/interfaces", "List the interface documents of all realms.")
                         .columns("id", "version", "validation", "description"),

@@ -18,6 +18,7 @@ public final class HistoryCommands {
                 "history",
                 "Inspect the event history, and manage durable subscriptions.",
                 get("list", "/realms/{realm}/history", "List the history rules and their usage.")
+                        .onNode()
                         .details("The rules are the realm's setting 'history'.")
                         .example("--realm shop")
                         .columns(

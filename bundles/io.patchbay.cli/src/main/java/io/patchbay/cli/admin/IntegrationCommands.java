@@ -46,7 +46,13 @@ public final class IntegrationCommands {
                 "api",
                 "Manage the REST APIs of the gateway.",
                 post("list", "/services/call", "List the APIs.")
-                        .exchange(call -> call.client().call("bondy.http_gateway.api.status"))
+                        .options(Nodes.ONE)
+                        .exchange(
+                                call ->
+                                        call.client()
+                                                .callOn(
+                                                        call.invocation().find(Nodes.ONE),
+                                                        "bondy.http_gateway.api.status"))
                         .columns(
                                 "id",
                                 "realm=realm_uri",
@@ -114,9 +120,18 @@ public final class IntegrationCommands {
                         post(
                                         "list",
                                         "/services/call",
-                                        "List the mappings with their state and counters on this node.")
+                                        "List the mappings with their state and counters, in total and by node.")
+                                .options(Nodes.ALL)
                                 .example("--watch")
-                                .exchange(call -> call.client().call("bondy.bridge.status"))
+                                .exchange(
+                                        call ->
+                                                Nodes.withBreakdown(
+                                                        call,
+                                                        call.client()
+                                                                .callOn(
+                                                                        call.invocation()
+                                                                                .find(Nodes.ALL),
+                                                                        "bondy.bridge.status")))
                                 .columns(
                                         "name",
                                         "link=bridge",
@@ -125,6 +140,7 @@ public final class IntegrationCommands {
                                         "queued",
                                         "lag",
                                         "dead_letters",
+                                        "node",
                                         "error"),
                         post("add", "/bridges", "Add a mapping between a realm and a link.")
                                 .example(
@@ -164,6 +180,7 @@ public final class IntegrationCommands {
                                         "status",
                                         MAPPING + "/status",
                                         "Print the state and all counters of a mapping.")
+                                .onAllNodes()
                                 .example("orders"),
                         put(
                                         "update",
@@ -178,7 +195,8 @@ public final class IntegrationCommands {
                         delete("resume", MAPPING + "/paused", "Resume a mapping.")
                                 .example("orders")
                                 .done("Resumed mapping {mapping}."),
-                        post("restart", MAPPING + "/restart", "Restart a mapping on this node.")
+                        post("restart", MAPPING + "/restart", "Restart a mapping.")
+                                .onAllNodes()
                                 .example("orders")
                                 .done("Restarted mapping {mapping}."),
                         delete("delete", MAPPING, "Delete a mapping.")
@@ -193,8 +211,33 @@ public final class IntegrationCommands {
                                 .example(
                                         "erp --connector http --set url=https://erp.example.com/hooks")
                                 .example("erp")
+                                .onNode()
                                 .done("Link {name} can connect: {result}."))
                 .subcommands(List.of(links(), deadLetters()));
+    }
+
+    public static Command relay() {
+        return group(
+                "relay",
+                "Inspect the relays to other routers.",
+                post("list", "/services/call", "List the relays with their node and state.")
+                        .options(Nodes.ALL)
+                        .exchange(IntegrationCommands::relays)
+                        .columns(
+                                "name",
+                                "endpoint",
+                                "status",
+                                "node",
+                                "realms=realms.uri",
+                                "realms.state",
+                                "realms.error"));
+    }
+
+    private static Object relays(AdminRequest.Call call) throws IOException {
+        Object byName =
+                call.client()
+                        .callOn(call.invocation().find(Nodes.ALL), "bondy.router.bridge.status");
+        return Values.object(byName).values().stream().toList();
     }
 
     /** Adds the realm and the action that the options imply. */
@@ -267,13 +310,15 @@ public final class IntegrationCommands {
                 "link",
                 "Manage the connections to brokers and webhooks.",
                 get("list", "/bridge_links", "List the links.")
-                        .columns("name", "connector", "error"),
+                        .onAllNodes()
+                        .exchange(call -> Nodes.grouped(call, "name", "connector", "error"))
+                        .columns("name", "connector", "node", "error"),
                 withLink(post("add", "/bridge_links", "Add a link."))
                         .example("erp --connector http --set url=http://127.0.0.1:8099/hooks")
                         .example("mqtt --connector mqtt --set endpoint=localhost:1883")
                         .exchange(IntegrationCommands::addLink)
                         .renderer(IntegrationCommands::printLink),
-                get("get", LINK, "Print a link without its secrets.").example("erp"),
+                get("get", LINK, "Print a link without its secrets.").onNode().example("erp"),
                 put("update", LINK, "Change fields of a link, or replace it with --file.")
                         .example("erp --set timeout=30s")
                         .editsCurrentDocument()
@@ -310,16 +355,19 @@ public final class IntegrationCommands {
         String path = MAPPING + "/dead_letters";
         return group(
                 "dead-letter",
-                "Inspect, replay and purge the dead letters on this node.",
+                "Inspect, replay and purge the dead letters of all nodes.",
                 get("list", path, "List the dead letters of a mapping.")
+                        .onAllNodes()
                         .example("orders")
                         .pagedBy("id")
                         .columns("id", "time", "cause", "content"),
                 post("replay", path, "Send dead letters again.")
-                        .example("orders --id 1")
+                        .onAllNodes()
+                        .example("orders --id n1:1")
                         .query("ids", DEAD_LETTER)
                         .done("Dead letters replayed: {result}"),
                 delete("purge", path, "Delete dead letters.")
+                        .onAllNodes()
                         .example("orders")
                         .query("ids", DEAD_LETTER)
                         .confirm("Delete dead letters of mapping {mapping}?")

@@ -62,7 +62,12 @@ public final class NodeCommands {
                         .query("force", force)
                         .confirm("Remove node {member} permanently?")
                         .done("Removed node {member}."),
+                get("problems", "/problems", "List the problems of all nodes.")
+                        .onAllNodes()
+                        .exchange(call -> Nodes.rows(call, call.send("GET")))
+                        .columns("node", "severity", "kind", "subject", "message"),
                 get("conflicts", "/cluster/conflicts", "List the records with concurrent versions.")
+                        .onNode()
                         .columns("map", "key", "versions"));
     }
 
@@ -92,6 +97,7 @@ public final class NodeCommands {
                                 "create",
                                 "/services/create_backup",
                                 "Create a backup and wait until it is complete.")
+                        .onNode()
                         .field(
                                 "path",
                                 Option.of(
@@ -104,6 +110,7 @@ public final class NodeCommands {
                                 "restore",
                                 "/services/restore_backup",
                                 "Restore a backup and wait until it is applied.")
+                        .onNode()
                         .example("patchbay_backup.1767225600000.bak")
                         .field("filename", file)
                         .confirm("Replace the stored records with those of the backup?")
@@ -113,13 +120,20 @@ public final class NodeCommands {
                                 "status",
                                 "/services/backup_status",
                                 "Print the running job, or the metadata of a backup.")
+                        .onNode()
                         .query("filename", file.optional()));
     }
 
     private static @Nullable Object awaitBackupJob(AdminRequest.Call call)
             throws IOException, InterruptedException {
         String file = Values.text(call.send("POST"), "filename");
-        String path = "/services/backup_status?filename=" + PercentEncoding.encode(file);
+        String path =
+                "/services/backup_status?filename="
+                        + PercentEncoding.encode(file)
+                        + call.invocation()
+                                .find(Nodes.ONE)
+                                .map(node -> "&node=" + PercentEncoding.encode(node))
+                                .orElse("");
         while (true) {
             Object job = call.client().get(path);
             String status = Values.text(job, "status");
@@ -145,8 +159,15 @@ public final class NodeCommands {
                                 "list",
                                 "/bundles",
                                 "List the bundles with their state and the reason for a failure.")
-                        .columns(states.columns().toArray(String[]::new)),
+                        .onAllNodes()
+                        .exchange(
+                                call ->
+                                        Nodes.grouped(
+                                                call, "name", "version", "sha256", "state",
+                                                "source", "reason"))
+                        .columns("name", "version", "state", "source", "node", "reason"),
                 get("get", BUNDLE, "Print the versions and components of a bundle.")
+                        .onAllNodes()
                         .example("io.patchbay.core"),
                 post("install", "/bundles", "Install or update a bundle.")
                         .example("target/my-broker.jar")
@@ -178,7 +199,9 @@ public final class NodeCommands {
                 "feature",
                 "Install and uninstall the features of a node.",
                 get("list", "/features", "List the features.")
-                        .columns("name", "installed", "description"),
+                        .onAllNodes()
+                        .exchange(call -> Nodes.grouped(call, "name", "installed"))
+                        .columns("name", "installed", "node", "description"),
                 put("install", "/features/{feature}", "Install a feature and its dependencies.")
                         .example("mqtt")
                         .renderer(featureChanges("installed")),
@@ -212,11 +235,13 @@ public final class NodeCommands {
                 "log",
                 "Change the log levels of a node until it stops.",
                 get("list", "/log_levels", "List the loggers that have a level.")
+                        .onNode()
                         .columns("logger", "level"),
                 put(
                                 "set",
                                 "/log_levels/{logger}",
                                 "Set the level of a logger; ROOT is the root logger.")
+                        .onNode()
                         .example("io.patchbay.bridge DEBUG")
                         .field(
                                 "level",
@@ -224,6 +249,7 @@ public final class NodeCommands {
                                         "LEVEL", "TRACE, DEBUG, INFO, WARN, ERROR or OFF."))
                         .done("Set logger {logger} to {level}."),
                 delete("reset", "/log_levels/{logger}", "Restore the configured level of a logger.")
+                        .onNode()
                         .example("io.patchbay.bridge")
                         .done("Reset logger {logger}."));
     }

@@ -108,7 +108,7 @@ public final class SecurityCommands {
                                 REALM + "/quota_usage",
                                 "Print the quotas of a realm and their usage on each node.")
                         .example("realm1")
-                        .exchange(TrafficCommands::quotasOfAllNodes),
+                        .onAllNodes(),
                 delete(
                                 "delete",
                                 REALM,
@@ -377,6 +377,7 @@ public final class SecurityCommands {
                 get("list", SESSIONS, "List the sessions on all nodes.")
                         .example("--search alice")
                         .query("search", SEARCH)
+                        .onAllNodes()
                         .pagedBy("session")
                         .columns(
                                 "session",

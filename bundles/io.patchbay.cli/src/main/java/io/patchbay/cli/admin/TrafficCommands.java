@@ -147,7 +147,7 @@ public final class TrafficCommands {
                                 "--sort queue_bytes",
                                 "procedures --sort mean_ms",
                                 "procedures --sort error_rate --realm com.example.shop")
-                        .options(VIEW, SORT, SEARCH, LIMIT, ONCE, REALM)
+                        .options(VIEW, SORT, SEARCH, LIMIT, ONCE, REALM, Nodes.ALL)
                         .runs(TrafficCommands::showTop));
     }
 
@@ -158,7 +158,7 @@ public final class TrafficCommands {
                                 "List the recent failed logins, denials and disconnects of all nodes.")
                         .details("The newest is first. Equal failures are merged and counted.")
                         .example("--search alice", "--kind denial --realm com.example.shop")
-                        .options(KIND, SEARCH, LIMIT, REALM)
+                        .options(KIND, SEARCH, LIMIT, REALM, Nodes.ALL)
                         .runs(TrafficCommands::showFailures));
     }
 
@@ -176,10 +176,11 @@ public final class TrafficCommands {
         }
         var connection = new Connection(invocation);
         String base = basePath(invocation, connection);
+        String totalsPath = base + "?" + query(invocation, Nodes.ALL);
         String path =
                 view.path.isEmpty()
-                        ? base
-                        : base + view.path + query(invocation, SORT, SEARCH, LIMIT);
+                        ? totalsPath
+                        : base + view.path + query(invocation, SORT, SEARCH, LIMIT, Nodes.ALL);
         Terminal terminal = invocation.terminal();
         boolean isLive =
                 terminal.isInteractive() && !invocation.has(ONCE) && !invocation.has(Option.JSON);
@@ -192,7 +193,7 @@ public final class TrafficCommands {
         try (var screen = new Screen(terminal)) {
             do {
                 Object result = client.get(path);
-                Object totals = view.path.isEmpty() ? result : client.get(base);
+                Object totals = view.path.isEmpty() ? result : client.get(totalsPath);
                 List<?> items = Values.array(Values.get(result, view.member));
                 screen.show(view.layout().render(items, totals, sort, screen.size()));
                 warnIfIncomplete(terminal, result);
@@ -206,7 +207,7 @@ public final class TrafficCommands {
         String path =
                 basePath(invocation, connection)
                         + view.path
-                        + query(invocation, KIND, SEARCH, LIMIT);
+                        + query(invocation, KIND, SEARCH, LIMIT, Nodes.ALL);
         print(invocation, view, new AdminClient(invocation, connection).get(path));
     }
 
@@ -243,7 +244,6 @@ public final class TrafficCommands {
             terminal.err().flush();
         }
         view.table.print(invocation, Values.array(Values.get(result, view.member)));
-        warnIfIncomplete(terminal, result);
     }
 
     static void warnIfIncomplete(Terminal terminal, @Nullable Object result) {
@@ -251,32 +251,6 @@ public final class TrafficCommands {
         if (!nodes.isEmpty()) {
             terminal.info("Warning: the result lacks the nodes " + nodes + ".");
         }
-    }
-
-    /**
-     * Returns the quota usage of each node, or only that of the router's own node if the traffic is
-     * unavailable to this user or node.
-     */
-    static List<?> quotasOfAllNodes(AdminRequest.Call call) throws IOException {
-        Map<String, @Nullable Object> local = Values.object(call.send("GET"));
-        Terminal terminal = call.invocation().terminal();
-        try {
-            Object totals = call.client().get(call.path().replaceFirst("[^/]+$", "traffic"));
-            warnIfIncomplete(terminal, totals);
-            return Values.array(Values.get(totals, "nodes")).stream()
-                    .map(TrafficCommands::quotasOf)
-                    .toList();
-        } catch (CommandException e) {
-            terminal.info("Warning: other nodes are not shown: " + e.getMessage());
-            return List.of(local);
-        }
-    }
-
-    private static Map<String, @Nullable Object> quotasOf(Object node) {
-        Map<String, @Nullable Object> usage =
-                Values.object(Map.of("node", Values.text(node, "node")));
-        usage.putAll(Values.object(Values.get(node, "quotas")));
-        return usage;
     }
 
     /**

@@ -253,7 +253,11 @@ public final class Command {
                             .validate(false)
                             .exclusive(false);
             connectionOptions.forEach(
-                    option -> section.addArg(specs.compute(option, (key, old) -> key.toSpec(0))));
+                    option ->
+                            section.addArg(
+                                    specs.compute(
+                                            option,
+                                            (key, old) -> key.withoutNamesOf(options).toSpec(0))));
             spec.addArgGroup(section.build());
         }
         Command selected = arguments.isEmpty() ? null : subcommands.get(arguments.getFirst());

@@ -15,6 +15,7 @@ public final class Invocation {
     private final Environment environment;
     private final Map<Option, ArgSpec> specs;
     private int exitCode;
+    private String unansweredNodes = "";
 
     Invocation(Environment environment, Map<Option, ArgSpec> specs) {
         this.environment = environment;
@@ -79,6 +80,19 @@ public final class Invocation {
     /** Sets the exit code for a command that reports its outcome without an error message. */
     public void setExitCode(int code) {
         exitCode = code;
+    }
+
+    /** Makes the command fail after it has printed an incomplete result. Names the nodes once. */
+    public void reportUnanswered(String nodes) {
+        exitCode = ExitCode.FAILURE.value();
+        if (!nodes.equals(unansweredNodes)) {
+            unansweredNodes = nodes;
+            terminal()
+                    .info(
+                            "The result is incomplete; no answer from: "
+                                    + Terminal.escape(nodes)
+                                    + ". Use --node to see the cause.");
+        }
     }
 
     int exitCode() {

@@ -136,7 +136,7 @@ public record LocalInstance(Path base) {
                 list("nodes").stream().map(node -> String.valueOf(node.getFileName())).toList();
         return nodes.isEmpty()
                 ? "Run 'patchbay start', or "
-                : "Select one of the nodes " + String.join(", ", nodes) + " with --node, or ";
+                : "Select one of the nodes " + String.join(", ", nodes) + " with --name, or ";
     }
 
     /** Returns the token with which the router's account logs in to the admin API. */

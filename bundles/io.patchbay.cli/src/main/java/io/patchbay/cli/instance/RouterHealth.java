@@ -42,7 +42,10 @@ record RouterHealth(boolean isReady, List<Finding> findings, Set<String> invalid
         List<?> waitingFor = Values.array(Values.get(readiness, "waitingFor"));
         var unexplained = new ArrayList<>(waitingFor.stream().map(Values::text).toList());
         for (Object problem : Values.array(problems)) {
-            String message = Values.text(problem, "message");
+            String message =
+                    Values.get(problem, "message") instanceof String text
+                            ? text
+                            : "only the account that runs the router gets the details";
             String subject = Values.text(problem, "subject");
             boolean isWarning = Values.text(problem, "severity").equals("warning");
             findings.add(

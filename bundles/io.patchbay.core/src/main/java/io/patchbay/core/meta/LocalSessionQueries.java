@@ -1,55 +1,64 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.core.meta.LocalRegistryQueries.async;
-
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.WampError;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Queries for a realm's client sessions on this node. Each returns a list, so that {@link
- * ClusterSessions} can concatenate the results of all nodes. Thread-safe, but scans can be slow and
- * must not run on an event loop.
+ * This node's part of the management calls for a realm's client sessions, and the merging of the
+ * parts. Thread-safe, but scans can be slow and must not run on an event loop.
  */
 record LocalSessionQueries(Realm realm) {
-    static final Uri LIST = Uri.of("bondy.session.list");
-    static final Uri COUNT = Uri.of("bondy.session.summary");
-    static final Uri GET = Uri.of("bondy.session.get");
-    static final Uri KILL = Uri.of("bondy.session.kill");
+    private static final String SESSION = "session";
+    private static final String SESSIONS = "sessions";
+    private static final String MESSAGE = "message";
 
     private static final String AGENT = "agent";
     private static final String NODE = "node";
     private static final int MAX_LISTED_AGENT_LENGTH = 200;
 
-    /** Returns the inter-node query handlers. */
-    Map<Uri, MetaProcedure> nodeQueries() {
-        return Map.of(
-                LIST, async(this::list),
-                COUNT, async(call -> count()),
-                GET, async(call -> get(call.id(0, "session"))),
-                KILL, async(call -> kill(call.id(0, "session"), call.string(1, "message"))));
+    /** Merges the first page of each node into one page in ascending ID order. */
+    static Object mergePages(ManagementCall call, NodeResults results) {
+        List<?> page =
+                results.values().values().stream()
+                        .flatMap(entries -> ((List<?>) entries).stream())
+                        .sorted(Comparator.comparingLong(LocalSessionQueries::id))
+                        .limit(call.limit())
+                        .toList();
+        return call.listResult(page).values().args().getFirst();
     }
 
-    private List<Map<String, Object>> list(MetaCall call) {
-        PageRequest page = PageRequest.of(call);
-        return list(page.after(), page.limit(), call.string(0, "search"));
+    private static long id(Object entry) {
+        return ((Map<?, ?>) entry).get(SESSION) instanceof Number id ? id.longValue() : 0;
+    }
+
+    static Object mergeCounts(NodeResults results) {
+        return Map.of(
+                SESSIONS,
+                results.byNode().values().stream()
+                        .mapToLong(count -> count.integer(SESSIONS, 0))
+                        .sum());
     }
 
     /** Returns up to {@code limit} matching sessions whose ID exceeds {@code after}, by ID. */
-    List<Map<String, Object>> list(long after, int limit, String search) {
-        Predicate<String> filter = ManagementCall.searchFilter(search);
+    List<Map<String, Object>> list(ManagementCall call) {
+        long after = call.longKwarg("after", Ids.MAX, 0);
+        int limit = call.limit();
+        Predicate<String> filter = call.searchFilter();
         var page = new ArrayList<Map<String, Object>>();
         Iterator<RouterSession> sessions = realm.sessionsFrom(after + 1);
         while (page.size() < limit && sessions.hasNext()) {
@@ -88,34 +97,42 @@ record LocalSessionQueries(Realm realm) {
                 .map(String::valueOf);
     }
 
-    List<Long> count() {
-        return List.of((long) realm.sessionCount());
+    Map<String, Object> count() {
+        return Map.of(SESSIONS, (long) realm.sessionCount());
     }
 
-    /** Returns the details of a session, or an empty list if it is not on this node. */
-    List<Map<String, Object>> get(long id) {
-        return find(id).map(this::details).stream().toList();
-    }
-
-    private Map<String, Object> details(RouterSession session) {
-        Map<String, Object> details = SessionDetails.of(session);
+    Map<String, Object> get(ManagementCall call) {
+        Map<String, Object> details = SessionDetails.of(require(call.idArg(SESSION)));
         details.put(NODE, realm.peers().localNodeName());
         return details;
     }
 
-    /**
-     * Kills a session and returns its ID, or an empty list if it is not on this node.
-     *
-     * @param message the message of the GOODBYE; empty for none
-     */
-    List<Long> kill(long id, String message) {
-        Optional<RouterSession> session = find(id);
-        Dict details = message.isEmpty() ? Dict.EMPTY : Dict.of("message", message);
-        session.ifPresent(new KillReason(WampError.KILLED, details)::kill);
-        return session.map(RouterSession::id).stream().toList();
+    /** Kills a session and returns its ID. */
+    long kill(ManagementCall call) {
+        long id = call.idArg(SESSION);
+        String message = call.stringKwarg(MESSAGE, "");
+        if (message.length() > KillReason.MAX_MESSAGE_LENGTH) {
+            String text = "keyword argument 'message' is longer than %d characters";
+            throw ManagementError.exception(
+                    ManagementError.INVALID_VALUE,
+                    text.formatted(KillReason.MAX_MESSAGE_LENGTH),
+                    MESSAGE);
+        }
+        if (id == call.caller().id()) {
+            throw ManagementError.exception(
+                    ManagementError.INVALID_VALUE, "a session cannot kill itself", SESSION);
+        }
+        Dict details = message.isEmpty() ? Dict.EMPTY : Dict.of(MESSAGE, message);
+        new KillReason(WampError.KILLED, details).kill(require(id));
+        return id;
     }
 
-    private Optional<RouterSession> find(long id) {
-        return Optional.ofNullable(realm.session(id)).filter(session -> !session.isTrusted());
+    private RouterSession require(long id) {
+        RouterSession session = realm.session(id);
+        if (session == null || session.isTrusted()) {
+            throw ManagementError.exception(
+                    ManagementError.NOT_FOUND, "there is no session " + id, SESSION);
+        }
+        return session;
     }
 }

@@ -7,7 +7,6 @@ import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Message;
@@ -47,7 +46,7 @@ public final class MetaApi implements RealmMetaApi {
         this.realm = realm;
         this.testaments = new Testaments(realm);
         nodeQueries.putAll(new LocalRegistryQueries(realm).nodeQueries());
-        nodeQueries.putAll(new LocalSessionQueries(realm).nodeQueries());
+
         nodeQueries.put(Testaments.REPLICATE, testaments::storeReplica);
         add(Feature.SESSION_META_API, "wamp.session.", new SessionProcedures(realm).byName());
         add(Feature.TESTAMENT_META_API, "wamp.session.", testaments.byName());
@@ -126,11 +125,8 @@ public final class MetaApi implements RealmMetaApi {
 
     @Override
     public boolean handleNodeQuery(RouterSession surrogate, Message.Call message) {
-        NodeQueries.Handler ofBundle = surrogate.context().queryHandlers().get(message.procedure());
         MetaProcedure procedure =
-                ofBundle == null
-                        ? nodeQueries.getOrDefault(message.procedure(), find(message.procedure()))
-                        : BundleQueries.procedureOf(realm, ofBundle);
+                nodeQueries.getOrDefault(message.procedure(), find(message.procedure()));
         if (procedure == null) {
             RequestValidator.of(surrogate, message)
                     .reject(

@@ -19,6 +19,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.NodeAggregator;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.api.session.Identity;
@@ -99,25 +100,25 @@ public final class RoutingProcedures implements ManagementProcedures {
                         .readOnly()
                         .answers(this::self),
                 inRealm("session.list", "List the sessions, sorted by ID", LIMIT, after, SEARCH)
-                        .replicated()
+                        .onEveryNode(LocalSessionQueries::mergePages)
                         .returns(SESSION.list())
                         .route("GET /realms/{realm}/sessions")
-                        .handledBy(call -> sessions(call).list()),
+                        .answers(call -> sessions(call).list(call)),
                 inRealm("session.summary", "Count the sessions")
-                        .replicated()
+                        .onEveryNode((call, results) -> LocalSessionQueries.mergeCounts(results))
                         .returns(object("SessionSummary").required(INTEGER, "sessions"))
                         .route("GET /realms/{realm}/sessions_summary")
-                        .handledBy(call -> sessions(call).summary()),
+                        .answers(call -> sessions(call).count()),
                 inRealm("session.get", "Get all details of a session", session)
-                        .replicated()
+                        .onEveryNode(NodeAggregator.FIRST)
                         .returns(SESSION)
                         .route("GET /realms/{realm}/sessions/{session}")
-                        .handledBy(call -> sessions(call).get()),
+                        .answers(call -> sessions(call).get(call)),
                 inRealm("session.kill", "Kill a session", session, keyword("message", STRING))
-                        .replicated()
+                        .onEveryNode(NodeAggregator.FIRST)
                         .route("DELETE /realms/{realm}/sessions/{session}")
-                        .handledBy(call -> sessions(call).kill()),
-                inRealm("quota.usage", "Get the quotas of a realm and their usage on this node")
+                        .answers(call -> sessions(call).kill(call)),
+                inRealm("quota.usage", "Get the quotas of a realm and their usage on a node")
                         .onNode()
                         .returns(QUOTA_USAGE)
                         .route("GET /realms/{realm}/quota_usage")
@@ -184,8 +185,8 @@ public final class RoutingProcedures implements ManagementProcedures {
         return new RegistryReports(realm(call), call, caller(call));
     }
 
-    private ClusterSessions sessions(ManagementCall call) {
-        return new ClusterSessions(realm(call), call, caller(call));
+    private LocalSessionQueries sessions(ManagementCall call) {
+        return new LocalSessionQueries(realm(call));
     }
 
     private Realm realm(ManagementCall call) {

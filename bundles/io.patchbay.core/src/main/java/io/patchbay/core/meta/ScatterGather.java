@@ -1,6 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
 final class ScatterGather {
     private static final Logger LOG = LoggerFactory.getLogger(ScatterGather.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    static final String UNANSWERED_NODES = "x_unanswered";
+    static final String UNANSWERED_NODES = NodeResults.UNANSWERED;
     private static final String LOCAL_NODE = "";
 
     /** Larger results are decoded and merged off the event loop. */

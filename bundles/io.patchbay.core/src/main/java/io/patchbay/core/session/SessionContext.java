@@ -4,16 +4,13 @@ import io.patchbay.api.access.Authorizer;
 import io.patchbay.core.intercept.InterceptorTable;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
-import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The configuration and services shared by all sessions. Thread-safe. */
@@ -38,11 +35,6 @@ public interface SessionContext {
 
     /** Returns the installed formats. The first encodes payloads that have no format. */
     Collection<? extends Format> serializers();
-
-    /** Returns the handlers that other bundles have registered for the queries of other nodes. */
-    default Map<Uri, NodeQueries.Handler> queryHandlers() {
-        return Map.of();
-    }
 
     /** Returns a future that is complete while no required authorizer is missing. */
     default CompletableFuture<Void> authorizersAvailable() {

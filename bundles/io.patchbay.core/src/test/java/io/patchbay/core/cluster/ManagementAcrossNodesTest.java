@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -55,14 +57,38 @@ class ManagementAcrossNodesTest {
     private CompletableFuture<Payload> callAsync(
             String name, Map<String, Object> arguments, Map<String, Object> keywords) {
         nodes.settle();
-        ManagementProcedure procedure =
-                new RoutingProcedures(nodes.get(0).realms())
-                        .procedures().stream()
-                                .filter(item -> item.operation().name().equals(name))
-                                .findFirst()
-                                .orElseThrow();
+        ManagementProcedure procedure = procedure(0, name);
         var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), arguments, keywords);
-        return procedure.handler().handle(call).toCompletableFuture();
+        if (!procedure.operation().subject().belongsToNode()) {
+            return procedure.handler().handle(call).toCompletableFuture();
+        }
+        var results = new NodeResults("n1", new TreeMap<>(), new TreeMap<>());
+        for (int i = 0; i < clients.size(); i++) {
+            try {
+                List<Object> args =
+                        procedure(i, name)
+                                .handler()
+                                .handle(call)
+                                .toCompletableFuture()
+                                .join()
+                                .args();
+                results.values().put("n" + (i + 1), args.isEmpty() ? Map.of() : args.getFirst());
+            } catch (WampException e) {
+                results.failures().put("n" + (i + 1), e);
+            }
+        }
+        return results.values().isEmpty()
+                ? CompletableFuture.failedFuture(results.failures().get("n1"))
+                : CompletableFuture.completedFuture(
+                        Payload.of(procedure.aggregator().merge(call, results)));
+    }
+
+    private ManagementProcedure procedure(int node, String name) {
+        return new RoutingProcedures(nodes.get(node).realms())
+                .procedures().stream()
+                        .filter(item -> item.operation().name().equals(name))
+                        .findFirst()
+                        .orElseThrow();
     }
 
     private Payload call(String name, Map<String, Object> arguments) {

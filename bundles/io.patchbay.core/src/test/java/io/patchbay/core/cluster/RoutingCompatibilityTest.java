@@ -54,10 +54,6 @@ class RoutingCompatibilityTest {
     private static final String REMOTE_PROCEDURE = "com.example.remote";
     private static final List<String> QUERIES =
             List.of(
-                    "session.list",
-                    "session.summary",
-                    "session.get",
-                    "session.kill",
                     "registration.callee.get",
                     "registration.callee.list",
                     "registration.get",
@@ -131,7 +127,7 @@ class RoutingCompatibilityTest {
         remote.call("wamp.session.add_testament", "com.example.left", List.of(), Map.of());
         LocalSession operator = sender.local("operator");
         QUERIES.forEach(name -> query(sender, operator, name));
-        query(receiver, receiver.local("operator"), "session.summary");
+        query(receiver, receiver.local("operator"), "subscription.summary");
         TestClient caller = sender.join();
         caller.call(LOCAL_PROCEDURE, "call");
         sender.settle();
@@ -319,7 +315,7 @@ class RoutingCompatibilityTest {
 
     private static byte[] renameQuery(byte[] frame) {
         return new String(frame, ISO_8859_1)
-                .replace("bondy.session.list", "bondy.session.next")
+                .replace("bondy.subscription.list", "bondy.subscription.next")
                 .getBytes(ISO_8859_1);
     }
 }

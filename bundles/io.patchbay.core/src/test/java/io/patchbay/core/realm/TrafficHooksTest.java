@@ -10,8 +10,6 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
-import io.patchbay.core.meta.BundleQueries;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.spi.traffic.SessionCounters.Measure;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TrafficMonitor;
@@ -307,25 +305,5 @@ class TrafficHooksTest {
         assertThat(client.next(Message.Error.class).payload().toString()).doesNotContain("Sunday");
         assertThat(failures.getFirst().explanation().get())
                 .contains("TrafficHooksTest", "denies the request: closed on Sundays");
-    }
-
-    @Test
-    void gathersTheAnswersOfBundlesAndNamesNodesWithoutOne() {
-        Uri name = Uri.of("bondy.test.echo");
-        NodeQueries.Handler echo =
-                (realm, arguments) -> CompletableFuture.completedStage(arguments.asMap());
-        var queries = new BundleQueries(first.realms(), first.queryHandlers());
-        queries.register(name, echo);
-        Session caller = view(first.join()).session();
-
-        var partial = queries.askAll(caller, REALM, name, Map.of("a", 1L)).toCompletableFuture();
-        first.settle();
-        second.queryHandlers().put(name, echo);
-        var whole = queries.askAll(caller, REALM, name, Map.of("a", 1L)).toCompletableFuture();
-        first.settle();
-
-        assertThat(partial.getNow(null).unanswered()).containsExactly("n2");
-        assertThat(whole.getNow(null).byNode())
-                .isEqualTo(Map.of("n1", Dict.of("a", 1L), "n2", Dict.of("a", 1L)));
     }
 }

@@ -5,6 +5,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.management.rest.api.JsonResponse;
+import io.patchbay.management.rest.api.LocalLogin;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.osgi.framework.Bundle;
@@ -30,7 +31,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Readiness probe. Responds to {@code GET /ready} with 204 if every {@link ReadyCheck} passes,
- * otherwise with 503 and the pending conditions.
+ * otherwise with 503. Only clients on this host get the pending conditions, which can quote files.
  */
 @Component(service = ReadyRoute.class)
 public final class ReadyRoute implements HttpRoute {
@@ -91,12 +92,13 @@ public final class ReadyRoute implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return request.method().equals("GET")
-                ? CompletableFuture.supplyAsync(this::readinessResponse, Thread::startVirtualThread)
+                ? CompletableFuture.supplyAsync(
+                        () -> readinessResponse(request), Thread::startVirtualThread)
                 : CompletableFuture.completedStage(
                         HttpResponse.of(405).withHeader("allow", "GET, HEAD"));
     }
 
-    private HttpResponse readinessResponse() {
+    private HttpResponse readinessResponse(HttpRequest request) {
 
         List<String> pending =
                 checks.stream()
@@ -109,7 +111,11 @@ public final class ReadyRoute implements HttpRoute {
         }
         var notReady = new LinkedHashMap<String, Object>();
         notReady.put("ready", false);
-        notReady.put("waitingFor", pending);
+        notReady.put(
+                "waitingFor",
+                LocalLogin.isFromThisHost(request)
+                        ? pending
+                        : List.of("run 'patchbay status' on the node for the reasons"));
         return pending.isEmpty() ? HttpResponse.of(204) : JsonResponse.of(503, notReady);
     }
 

@@ -6,12 +6,14 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.testkit.TestClient;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,20 @@ class AdminRoutesTest {
                 .isEqualTo(
                         "{\"ready\":false,\"waitingFor\":"
                                 + "[\"a \\\"quoted\\\" \\\\ line\\n\",\"the store\"]}");
+    }
+
+    @Test
+    void hidesPendingConditionsFromOtherHosts() {
+        ready.bind(() -> Optional.of("/secret/file"));
+        var remote =
+                new ConnectionInfo(
+                        "http", "admin", new InetSocketAddress("203.0.113.9", 1), false, List.of());
+        var request = new HttpRequest("GET", "/ready", Map.of(), Map.of(), new byte[0], remote);
+
+        HttpResponse response = ready.handle(request).toCompletableFuture().join();
+
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(text(response)).doesNotContain("secret");
     }
 
     @Test

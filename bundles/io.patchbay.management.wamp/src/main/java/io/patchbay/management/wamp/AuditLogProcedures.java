@@ -5,22 +5,17 @@ import static io.patchbay.api.management.Schema.STRING;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.spi.cluster.NodeQueries;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Uri;
 
-import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,37 +33,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /** Provides {@code bondy.audit.list}, which reads the end of the audit log of every node. */
 @Component(immediate = true)
 public final class AuditLogProcedures implements ManagementProcedures {
-    private static final Uri QUERY = Uri.of("bondy.audit.list");
+
     private static final String LINES = "lines";
     private static final String ENTRIES = "entries";
     private static final String UNANSWERED = "unanswered_nodes";
     private static final String LIMIT = "limit";
-    private static final String SEARCH = "search";
+
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1000;
     private static final int TAIL_BYTES = 512 * 1024;
 
     private final Path file = Path.of(System.getProperty("patchbay.base", "."), "log/audit.log");
-    private final NodeQueries nodes;
-    private final ListenerRegistration registration;
 
     private record Entry(Instant time, Map<Object, Object> members) {}
-
-    @Activate
-    public AuditLogProcedures(@Reference NodeQueries nodes) {
-        this.nodes = nodes;
-        this.registration =
-                nodes.register(
-                        QUERY,
-                        (realm, query) ->
-                                CompletableFuture.supplyAsync(
-                                        () -> answer(query), Thread::startVirtualThread));
-    }
 
     @Override
     public Collection<ManagementProcedure> procedures() {
@@ -82,27 +63,27 @@ public final class AuditLogProcedures implements ManagementProcedures {
                                 "List the latest entries of the audit logs of all nodes",
                                 Parameter.limit(MAX_LIMIT),
                                 Parameter.SEARCH)
-                        .replicated()
+                        .onEveryNode((call, results) -> merge(results, limit(call)))
                         .returns(
                                 Schema.object("AuditEntries")
                                         .required(entry.list(), ENTRIES)
                                         .required(STRING.list(), UNANSWERED))
                         .route("GET /audit_log")
-                        .runs(this::list));
+                        .runs(
+                                call ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> answer(call), Thread::startVirtualThread)));
     }
 
-    private CompletionStage<?> list(ManagementCall call) {
-        long limit = call.longKwarg(LIMIT, MAX_LIMIT, DEFAULT_LIMIT);
-        Map<String, Object> query = Map.of(LIMIT, limit, SEARCH, call.stringKwarg(SEARCH, ""));
-        return nodes.askAll(call.caller(), call.realm(), QUERY, query)
-                .thenApplyAsync(answers -> merge(answers, limit), Thread::startVirtualThread);
+    private static long limit(ManagementCall call) {
+        return call.longKwarg(LIMIT, MAX_LIMIT, DEFAULT_LIMIT);
     }
 
-    private Map<String, Object> answer(Dict query) {
+    private Map<String, Object> answer(ManagementCall call) {
         List<String> lines =
                 readTail().lines().toList().reversed().stream()
-                        .filter(ManagementCall.searchFilter(query.string(SEARCH, "")))
-                        .limit(query.integer(LIMIT, DEFAULT_LIMIT))
+                        .filter(call.searchFilter())
+                        .limit(limit(call))
                         .toList();
         return Map.of(LINES, lines);
     }
@@ -118,7 +99,7 @@ public final class AuditLogProcedures implements ManagementProcedures {
         }
     }
 
-    private static Map<String, Object> merge(NodeQueries.Answers answers, long limit) {
+    private static Map<String, Object> merge(NodeResults answers, long limit) {
         var entries = new ArrayList<Entry>();
         for (Map.Entry<String, Dict> answer : answers.byNode().entrySet()) {
             if (answer.getValue().get(LINES) instanceof List<?> lines) {
@@ -148,10 +129,5 @@ public final class AuditLogProcedures implements ManagementProcedures {
         } catch (InvalidJsonException | DateTimeParseException e) {
             return Optional.empty();
         }
-    }
-
-    @Deactivate
-    void deactivate() {
-        registration.close();
     }
 }

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -242,10 +243,16 @@ final class NodeCalls implements ClusterProtocol {
                     .aggregator()
                     .split(call, nodes)
                     .forEach((node, part) -> answers.put(node, callOn(node, part, timeout)));
-            return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                    .handleAsync(
-                            (all, failure) -> merge(collect(answers), onPartial),
-                            Thread::startVirtualThread);
+            CompletableFuture<Void> enough =
+                    CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new));
+            if (!procedure.aggregator().needsAllNodes()) {
+                for (CompletionStage<Payload> answer : answers.values()) {
+                    answer.thenRun(() -> enough.complete(null));
+                }
+            }
+            return enough.handleAsync(
+                    (all, failure) -> merge(collect(answers), onPartial),
+                    Thread::startVirtualThread);
         }
 
         private NodeResults collect(Map<String, CompletableFuture<Payload>> answers) {
@@ -255,7 +262,7 @@ final class NodeCalls implements ClusterProtocol {
                     (node, answer) -> {
                         if (answer.isCompletedExceptionally()) {
                             failures.put(node, (WampException) answer.exceptionNow());
-                        } else {
+                        } else if (answer.state() == Future.State.SUCCESS) {
                             List<Object> args = answer.resultNow().values().args();
                             values.put(node, args.isEmpty() ? Map.of() : args.getFirst());
                         }
@@ -264,7 +271,10 @@ final class NodeCalls implements ClusterProtocol {
         }
 
         private Payload merge(NodeResults results, Runnable onPartial) {
-            boolean isComplete = results.failures().isEmpty();
+            boolean isComplete =
+                    results.failures().isEmpty()
+                            || (!procedure.aggregator().needsAllNodes()
+                                    && !results.values().isEmpty());
             if (!isComplete) {
                 if (results.values().isEmpty()) {
                     throw commonError(results);
@@ -273,7 +283,7 @@ final class NodeCalls implements ClusterProtocol {
             }
             Object merged = procedure.aggregator().merge(call, results);
             return Payload.of(
-                    merged == null ? List.of() : List.of(merged),
+                    procedure.operation().result() == null ? List.of() : List.of(merged),
                     isComplete ? Map.of() : Map.of(NodeResults.UNANSWERED, results.unanswered()));
         }
 

@@ -12,6 +12,8 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.spi.management.ManagementCatalog;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 
@@ -33,6 +35,10 @@ import java.util.stream.Collectors;
  */
 final class ProcedureRegistry implements ManagementCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(ProcedureRegistry.class);
+    private static final Schema PROBLEM =
+            object("NodeProblem")
+                    .required(STRING, "kind", "severity")
+                    .optional(STRING, "subject", "message", "fix", "since", "node");
     private static final Schema DESCRIPTION =
             object().required(STRING, "uri", "summary", "scope")
                     .required(STRING.list(), "required", "optional");
@@ -55,6 +61,15 @@ final class ProcedureRegistry implements ManagementCatalog {
                         .returns(enumOf("pong"))
                         .readOnly()
                         .answers(call -> "pong"),
+                onMaster("problem.list", "List the problems of a node")
+                        .onNode()
+                        .returns(PROBLEM.list())
+                        .route("GET /problems")
+                        .answers(
+                                call ->
+                                        NodeHealth.problems().stream()
+                                                .map(Problem::toMap)
+                                                .toList()),
                 onMaster("procedure.list", "List the installed procedures")
                         .onNode()
                         .returns(DESCRIPTION.list())

@@ -26,12 +26,12 @@ class ProcedureRegistryTest {
         assertThat(registry.find("weather.get")).isPresent();
         assertThat(registry.operations())
                 .extracting(ManagementOperation::name)
-                .containsExactly("ping", "procedure.list", "weather.get");
+                .containsExactly("ping", "problem.list", "procedure.list", "weather.get");
 
         registry.remove(provider);
         assertThat(registry.find("weather.get")).isEmpty();
         assertThat(registry.find("ping")).isPresent();
-        assertThat(registry.operations()).hasSize(2);
+        assertThat(registry.operations()).hasSize(3);
     }
 
     @Test

@@ -9,8 +9,8 @@ import java.util.Map;
  * The problems that one component contributes to {@link NodeHealth}. The component must close it
  * when it stops. It does not log. Thread-safe, and never blocks.
  *
- * <p>Subjects become metric labels, so clients must not control them. Neither subjects nor messages
- * may contain secrets.
+ * <p>Each subject takes memory, so clients must not control them. Neither subjects nor messages may
+ * contain secrets.
  */
 public final class ProblemReporter implements AutoCloseable {
     private record Key(ProblemKind kind, String subject) {}

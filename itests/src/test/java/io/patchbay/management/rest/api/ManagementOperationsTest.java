@@ -67,6 +67,24 @@ class ManagementOperationsTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("operations")
+    void operationDeclaresWhereItsSubjectIs(ManagementOperation operation) {
+        assertThat(operation.subject())
+                .as("declare replicated(), onNode() or onEveryNode()")
+                .isNotEqualTo(ManagementOperation.Subject.UNSPECIFIED);
+        assertThat(operation.parameters().stream().anyMatch(it -> it.name().equals("node")))
+                .as("has the keyword 'node'")
+                .isEqualTo(operation.subject().belongsToNode());
+        if (operation
+                        .name()
+                        .matches(
+                                "(bundle|feature|log|backup|problem|traffic|trace|bridge.dead_letter)\\..*|.*bridge.status|contract.list")
+                || operation.summary().matches(".*\\b(this node|all nodes).*")) {
+            assertThat(operation.subject().belongsToNode()).as("belongs to a node").isTrue();
+        }
+    }
+
     static List<String> uris() {
         return DeclaredOperations.ALL.stream().map(ManagementOperation::uri).toList();
     }
@@ -129,7 +147,6 @@ class ManagementOperationsTest {
                     POST /bundles|{}|415|expected application/java-archive
                     POST /bridges/m/dead_letters|{"ids":[1]}|400|does not accept a request body
                     DELETE /bridges/m/dead_letters?id=1||400|unknown query parameter 'id'
-                    DELETE /bridges/m/dead_letters?ids=||400|expected an integer
                     DELETE /realms/r/users/u/sources||400|query parameter 'cidr' is missing
                     DELETE /realms/r?force=perhaps||400|expected true or false
                     GET /realms/r/users?limit=many||400|'limit' is 'many'

@@ -131,8 +131,13 @@ public final class AdminApi implements HttpRoute {
             return CompletableFuture.completedStage(
                     JsonResponse.of(200, AdminOpenApi.document(routes())));
         }
-        if (path.equals(ProblemList.PATH) && request.method().equals("GET")) {
-            return CompletableFuture.completedStage(ProblemList.respond(request));
+        if (path.equals(ProblemList.PATH)
+                && request.method().equals("GET")
+                && request.query().isEmpty()) {
+            boolean isOwner = owner(request).isPresent();
+            if (isOwner || credentials(request).isEmpty()) {
+                return CompletableFuture.completedStage(ProblemList.respond(isOwner));
+            }
         }
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
             return runInSession(
@@ -244,9 +249,16 @@ public final class AdminApi implements HttpRoute {
                         });
     }
 
+    private Optional<Identity> owner(HttpRequest request) {
+        return Optional.ofNullable(localLogin).flatMap(login -> login.authenticate(request));
+    }
+
+    private Optional<HttpCredentials> credentials(HttpRequest request) {
+        return browserLogin.credentials(request).or(() -> HttpCredentials.of(request));
+    }
+
     private CompletionStage<LocalSession> openSession(HttpRequest request) {
-        Optional<Identity> owner =
-                Optional.ofNullable(localLogin).flatMap(login -> login.authenticate(request));
+        Optional<Identity> owner = owner(request);
         if (owner.isPresent()) {
             return CompletableFuture.completedStage(
                     sessions.open(RealmDirectory.MASTER, owner.get())
@@ -258,10 +270,7 @@ public final class AdminApi implements HttpRoute {
                                                     "the master realm is not available yet")));
         }
         HttpCredentials credentials =
-                browserLogin
-                        .credentials(request)
-                        .or(() -> HttpCredentials.of(request))
-                        .orElseThrow(() -> authenticationRequired(request));
+                credentials(request).orElseThrow(() -> authenticationRequired(request));
         return sessions.join(
                 loginRealm(request),
                 credentials.hello(),

@@ -80,7 +80,7 @@ final class AdminOpenApi {
         var paths = new TreeMap<String, Map<String, Object>>();
         paths.put("/ping", publicPath("Check liveness"));
         paths.put("/ready", publicPath("Check readiness"));
-        paths.put(ProblemList.PATH, publicPath("List the problems of the node"));
+
         paths.put("/metrics", publicPath("Get metrics in Prometheus format"));
         paths.put(PATH, publicPath("Get this OpenAPI document"));
         paths.put(GenericCallRequest.PATH, object("post", genericCall()));

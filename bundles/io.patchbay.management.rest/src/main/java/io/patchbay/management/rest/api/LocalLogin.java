@@ -82,7 +82,8 @@ public final class LocalLogin {
         return isOwner ? Optional.of(identity) : Optional.empty();
     }
 
-    static boolean isFromThisHost(HttpRequest request) {
+    /** Returns whether the client has an address of this host, or none. */
+    public static boolean isFromThisHost(HttpRequest request) {
         return request.connection().address().map(LocalLogin::isLocal).orElse(true);
     }
 

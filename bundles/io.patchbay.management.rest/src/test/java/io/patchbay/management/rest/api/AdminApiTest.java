@@ -16,6 +16,8 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -93,6 +95,21 @@ class AdminApiTest {
                         type.getClassLoader(),
                         new Class<?>[] {type},
                         (proxy, method, arguments) -> results.get(method.getName())));
+    }
+
+    @Test
+    void listsOnlyKindsAndSeveritiesOfProblemsWithoutLogin() {
+        try (var problems = new ProblemReporter()) {
+            problems.raise(ProblemKind.BRIDGE_LINK_DOWN, "secret-link", "secret message");
+
+            HttpResponse response =
+                    api.handle(request("GET", "/problems", Map.of())).toCompletableFuture().join();
+
+            assertThat(response.body())
+                    .asString()
+                    .contains("{\"kind\":\"bridge_link_down\",\"severity\":\"error\"}")
+                    .doesNotContain("secret");
+        }
     }
 
     @Test
