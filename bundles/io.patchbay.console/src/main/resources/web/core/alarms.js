@@ -17,6 +17,7 @@ const PROBLEM_PAGES = {
   bridge_mapping_blocked: 'bridges',
   relay_down: 'relays',
   bundle_failed: 'bundles',
+  bundles_differ: 'bundles',
   node_unreachable: 'cluster',
   restart_required: 'bundles',
 };

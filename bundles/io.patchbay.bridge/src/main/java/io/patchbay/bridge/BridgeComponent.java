@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -242,6 +243,17 @@ public final class BridgeComponent
     public Baseline beforeUpdate() {
         return Baseline.allOf(
                 bridges.links().values().stream().map(link -> link.beforeUpdate()).toList());
+    }
+
+    @Override
+    public Optional<List<Failure>> failures() {
+        if (!controller.hasAllLinks()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                bridges.links().values().stream()
+                        .flatMap(link -> link.failure().stream())
+                        .toList());
     }
 
     private static String connectorName(Map<String, Object> properties) {

@@ -125,6 +125,11 @@ final class BridgeController {
                 && checks.isRoutingReady();
     }
 
+    /** Returns whether the stored links, which a new node gets from its peers, are applied. */
+    boolean hasAllLinks() {
+        return isStoringFiles && checks.isRoutingReady() && pendingStartupStep().isEmpty();
+    }
+
     /** Returns whether inbound mappings may publish. */
     boolean isRoutingReady() {
         return isRoutingReady;

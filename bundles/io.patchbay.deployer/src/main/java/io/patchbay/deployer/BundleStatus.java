@@ -48,6 +48,15 @@ record BundleStatus(
         return state == State.ACTIVE || state == State.WAITING || state == State.FAILED;
     }
 
+    /** Returns the state and its reason as a message for operators. */
+    String describe() {
+        return "bundle %s is %s%s"
+                .formatted(
+                        (name + " " + version).strip(),
+                        label(state),
+                        reason.isEmpty() ? "" : ": " + reason);
+    }
+
     /** Replaces the reported problems with those of the given bundles. */
     static void report(List<BundleStatus> bundles, ProblemReporter problems) {
         problems.replaceAll(

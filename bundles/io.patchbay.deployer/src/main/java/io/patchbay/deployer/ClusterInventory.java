@@ -13,8 +13,11 @@ import io.patchbay.wamp.Uri;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +34,16 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ClusterInventory implements ClusterProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterInventory.class);
     private static final Set<String> FIELDS = Set.of("version", "sha256");
+    private static final int MAX_NAMED_BUNDLES = 5;
+
+    /** Nodes differ briefly during every rollout. */
+    static final Duration GRACE = Duration.ofSeconds(30);
 
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     private volatile Map<String, Object> local = Map.of();
+
+    /** When each node was first seen to differ, in nanoseconds. Guarded by this object. */
+    private final Map<String, Long> differingSince = new HashMap<>();
 
     @Override
     public String name() {
@@ -64,25 +74,63 @@ final class ClusterInventory implements ClusterProtocol {
         }
     }
 
-    /** Returns the compared nodes and, for each bundle that differs, what each node runs. */
-    Map<String, Object> compare(String localNode) {
+    /** Describes each node that has differed for {@link #GRACE}. Must be called periodically. */
+    synchronized Map<String, String> lastingDifferences(long nowNanos) {
+        var messages = new HashMap<String, String>();
+        for (Channel channel : channels) {
+            List<String> names = differingNames(List.of(local, channel.inventory));
+            if (!names.isEmpty()) {
+                differingSince.putIfAbsent(channel.node, nowNanos);
+                String bundles =
+                        names.size() > MAX_NAMED_BUNDLES
+                                ? names.size() + " bundles"
+                                : String.join(", ", names);
+                messages.put(channel.node, "differs from this node in " + bundles);
+            }
+        }
+        differingSince.keySet().retainAll(messages.keySet());
+        messages.keySet()
+                .removeIf(
+                        node ->
+                                nowNanos - differingSince.getOrDefault(node, nowNanos)
+                                        < GRACE.toNanos());
+        return messages;
+    }
+
+    /** Ignores empty inventories, whose nodes are still starting. */
+    private static List<String> differingNames(Collection<Map<?, ?>> inventories) {
+        List<Map<?, ?>> known = inventories.stream().filter(each -> !each.isEmpty()).toList();
+        var names = new TreeSet<String>();
+        known.forEach(bundles -> bundles.keySet().forEach(name -> names.add("" + name)));
+        names.removeIf(name -> known.stream().map(each -> each.get(name)).distinct().count() == 1);
+        return List.copyOf(names);
+    }
+
+    /**
+     * Returns the compared nodes, the members whose bundles are unknown and, for each bundle that
+     * differs, what each node runs.
+     */
+    Map<String, Object> compare(String localNode, Set<String> peers) {
         var inventories = new TreeMap<String, Map<?, ?>>();
         inventories.put(localNode, local);
         channels.forEach(channel -> inventories.put(channel.node, channel.inventory));
         inventories.values().removeIf(Map::isEmpty);
-        var names = new TreeSet<String>();
-        inventories
-                .values()
-                .forEach(bundles -> bundles.keySet().forEach(name -> names.add("" + name)));
+        var unanswered = new TreeSet<>(peers);
+        unanswered.add(localNode);
+        unanswered.removeAll(inventories.keySet());
         var differences = new ArrayList<Object>();
-        for (String name : names) {
+        for (String name : differingNames(inventories.values())) {
             var builds = new LinkedHashMap<String, Object>();
             inventories.forEach((node, bundles) -> builds.put(node, bundles.get(name)));
-            if (builds.values().stream().distinct().count() > 1) {
-                differences.add(Map.of("name", name, "nodes", builds));
-            }
+            differences.add(Map.of("name", name, "nodes", builds));
         }
-        return Map.of("nodes", List.copyOf(inventories.keySet()), "differences", differences);
+        return Map.of(
+                "nodes",
+                List.copyOf(inventories.keySet()),
+                "unanswered_nodes",
+                List.copyOf(unanswered),
+                "differences",
+                differences);
     }
 
     private final class Channel implements ConnectionHandler {

@@ -18,6 +18,7 @@ import io.patchbay.deployer.repository.BundleRepository;
 import io.patchbay.deployer.repository.InvalidBundleException;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredPlugin;
+import io.patchbay.spi.deploy.UpdateCheck.Failure;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 import io.patchbay.support.health.ProblemKind;
@@ -57,7 +58,7 @@ import java.util.function.Supplier;
  * coordinator can move on while a plug-in hangs. The state, including the repository, is guarded by
  * this object's monitor, which is never held while code of another bundle starts or stops.
  */
-final class Deployer {
+final class Deployer implements StartupVerifier.Bundles {
     private static final Logger LOG = LoggerFactory.getLogger(Deployer.class);
 
     /** Plug-ins start after the router's services and before its listeners open. */
@@ -87,6 +88,9 @@ final class Deployer {
     private final ProblemReporter problems = new ProblemReporter();
     private final ProblemReporter pluginProblems = new ProblemReporter();
     private final Semaphore wakeUp = new Semaphore(0);
+    private final StartupVerifier verifier;
+    private final Thread verification =
+            Thread.ofPlatform().daemon().name("patchbay-verification").unstarted(this::verify);
 
     private final Map<String, InstalledBundle> running = new TreeMap<>();
     private final Map<String, Change> changes = new HashMap<>();
@@ -107,6 +111,10 @@ final class Deployer {
     private Set<String> featureBundles = Set.of();
     private Map<RequiredPlugin.Kind, List<String>> requiredPlugins = Map.of();
     private boolean isStarting = true;
+
+    /** The bundle whose previous version runs only for a comparison, or an empty string. */
+    private String compared = "";
+
     private volatile boolean isStopping;
     private volatile Optional<String> unmetCondition = Optional.of("bundles are starting");
 
@@ -132,6 +140,7 @@ final class Deployer {
         this.requirements = new PluginRequirements(context);
         loadFeatures();
         repository.scan(null, log::rejected);
+        this.verifier = new StartupVerifier(this, repository.markNewConnectors());
     }
 
     /**
@@ -152,6 +161,56 @@ final class Deployer {
                 });
         wakeUp.release();
         Thread.ofPlatform().daemon().name("patchbay-deployer").start(() -> coordinate(onChange));
+        verification.start();
+    }
+
+    StartupVerifier verifier() {
+        return verifier;
+    }
+
+    private void verify() {
+        try {
+            verifier.run(timeout.get());
+        } catch (InterruptedException | RuntimeException e) {
+            if (!isStopping) {
+                LOG.error("Failed to verify the new connectors; restart the router", e);
+            }
+        }
+    }
+
+    @Override
+    public Optional<List<Failure>> failures() {
+        return unmetCondition.isPresent() ? Optional.empty() : runner.failures();
+    }
+
+    @Override
+    public synchronized boolean canCompare(String name) {
+        InstalledBundle current = running.get(name);
+        return current != null
+                && repository.isUnverified(current.jar())
+                && repository.fallbackOf(current.jar()).isPresent();
+    }
+
+    @Override
+    public synchronized void beginComparison(String name) {
+        compared = name;
+        repository.demote(repository.selected().get(name));
+        wakeUp.release();
+    }
+
+    @Override
+    public synchronized void endComparison() {
+        // The previous version may have rejected settings that only the new one knows.
+        pending.computeIfAbsent(compared, this::announce);
+        compared = "";
+        repository.demote(null);
+        wakeUp.release();
+    }
+
+    @Override
+    public synchronized void verified() {
+        repository.verified(running.values().stream().map(InstalledBundle::jar).toList());
+        save();
     }
 
     /** Applies a change to {@code features.properties} or to a file in {@code deploy/}. */
@@ -491,8 +550,10 @@ final class Deployer {
                     jar);
         } else {
             reported.put(previous.jar().id(), supersededBy(jar));
-            boolean isDowngrade = jar.version().compareTo(previous.jar().version()) < 0;
-            log.replaced(previous.jar(), jar, isRequested || isDowngrade);
+            if (!jar.name().equals(compared)) {
+                boolean isDowngrade = jar.version().compareTo(previous.jar().version()) < 0;
+                log.replaced(previous.jar(), jar, isRequested || isDowngrade);
+            }
         }
     }
 
@@ -588,12 +649,15 @@ final class Deployer {
      * deployed, because it may provide what a configuration file refers to.
      */
     synchronized Optional<String> startupFailure() {
-        return isStarting || !pending.isEmpty() ? Optional.empty() : NodeHealth.fatalProblems();
+        return isStarting || !pending.isEmpty() || !compared.isEmpty()
+                ? Optional.empty()
+                : NodeHealth.fatalProblems();
     }
 
     /** Stops the bundles in reverse start order. The framework stops those that take too long. */
     void stop() throws InterruptedException {
         isStopping = true;
+        verification.interrupt();
         problems.close();
         pluginProblems.close();
         wakeUp.release();
@@ -626,7 +690,8 @@ final class Deployer {
     }
 
     /** Blocks until the deployer has reconciled the given bundles with the repository. */
-    synchronized void awaitSettled(List<String> names) throws InterruptedException {
+    @Override
+    public synchronized void awaitSettled(List<String> names) throws InterruptedException {
         while (!names.stream().allMatch(this::isSettled)) {
             wait();
         }
@@ -645,6 +710,11 @@ final class Deployer {
 
     synchronized Set<String> installedFeatures() {
         return features;
+    }
+
+    @Override
+    public List<BundleStatus> status(String name) {
+        return status().stream().filter(status -> status.name().equals(name)).toList();
     }
 
     /** Returns a snapshot of all bundles and jars. */

@@ -32,9 +32,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -62,6 +67,10 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
     private final DeploymentLog log = new DeploymentLog(() -> events);
     private final ClusterInventory inventory = new ClusterInventory();
     private final ProblemReporter launcherProblems = new ProblemReporter();
+    private final ProblemReporter clusterProblems = new ProblemReporter();
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("patchbay-bundle-comparison").factory());
     private final Deployer deployer;
     private final LiveSettings<DeployerSettings> settings =
             new LiveSettings<>(DeployerSettings.class);
@@ -95,7 +104,14 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
         context.registerService(ReadyCheck.class, NodeHealth::fatalProblems, null);
         serveLauncher(context);
         watchJars(context, configurations, base.resolve("deploy"));
+        context.registerService(ReadyCheck.class, deployer.verifier(), null);
         deployer.start(inventory::update);
+        timer.scheduleWithFixedDelay(this::reportDifferences, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void reportDifferences() {
+        clusterProblems.replaceAll(
+                ProblemKind.BUNDLES_DIFFER, inventory.lastingDifferences(System.nanoTime()));
     }
 
     /** Registers services with JDK types, because the launcher cannot load those of bundles. */
@@ -130,6 +146,8 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
         watcher.put(FILE_INSTALL + "filter", ".*\\.jar");
         watcher.put(FILE_INSTALL + "subdir.mode", "skip");
         watcher.put(FILE_INSTALL + "noInitialDelay", "true");
+        // The file system reports no event for a file whose symbolic link gets a new target.
+        watcher.put(FILE_INSTALL + "disableNio2", "true");
         for (String key : new String[] {"poll", "tmpdir", "log.level"}) {
             watcher.put(FILE_INSTALL + key, context.getProperty(FILE_INSTALL + key));
         }
@@ -147,6 +165,8 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
 
     @Deactivate
     void deactivate() throws InterruptedException {
+        timer.close();
+        clusterProblems.close();
         settings.close();
         launcherProblems.close();
         deployer.stop();
@@ -162,7 +182,14 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
 
     private Map<String, Object> compareNodes() {
         Cluster current = cluster;
-        return inventory.compare(current == null ? "local" : current.self().name());
+        if (current == null) {
+            return inventory.compare("local", Set.of());
+        }
+        var peers = new HashSet<>(current.unreachableNodeNames());
+        current.reachableNodes().forEach(node -> peers.add(node.name()));
+        peers.addAll(
+                current.unreachableNodeNames()); // a node may have become unreachable meanwhile
+        return inventory.compare(current.self().name(), peers);
     }
 
     @Override

@@ -65,7 +65,7 @@ record DeployerProcedures(
                     .list();
     private static final Schema COMPARISON =
             object("BundleComparison")
-                    .required(STRING.list(), "nodes")
+                    .required(STRING.list(), "nodes", "unanswered_nodes")
                     .required(OBJECT.list(), "differences");
     private static final Schema FEATURE =
             object("Feature")
@@ -242,25 +242,21 @@ record DeployerProcedures(
     private List<BundleStatus> apply(String name, String file)
             throws IOException, InterruptedException {
         applyFile(file, List.of(name));
-        return status(name);
+        return deployer.status(name);
     }
 
     /** Leaves the change to the directory watcher if it would interrupt the calling session. */
     private void applyFile(String file, List<String> bundles)
             throws IOException, InterruptedException {
         if (bundles.stream()
-                .noneMatch(name -> name.matches(CALL_PATH) && !status(name).isEmpty())) {
+                .noneMatch(name -> name.matches(CALL_PATH) && !deployer.status(name).isEmpty())) {
             deployer.fileChanged(file);
             deployer.awaitSettled(bundles);
         }
     }
 
-    private List<BundleStatus> status(String name) {
-        return deployer.status().stream().filter(status -> status.name().equals(name)).toList();
-    }
-
     private List<BundleStatus> find(String name) {
-        List<BundleStatus> found = status(name);
+        List<BundleStatus> found = deployer.status(name);
         if (found.isEmpty()) {
             throw exception(NOT_FOUND, "no such bundle: '" + name + "'");
         }

@@ -1,5 +1,7 @@
 package io.patchbay.deployer;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.json.Json;
@@ -10,9 +12,12 @@ import io.patchbay.testsupport.ClusterCodecContract;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.testsupport.RecordingPeer;
 
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 class ClusterInventoryTest extends ClusterCodecContract {
@@ -57,7 +62,7 @@ class ClusterInventoryTest extends ClusterCodecContract {
         channel.other().sendLater(message);
         loop.runUntilIdle();
         channel.skipped().forEach(onSkipped);
-        return ((List<?>) inventory.compare("n1").get("differences"))
+        return ((List<?>) inventory.compare("n1", Set.of()).get("differences"))
                 .stream()
                         .findFirst()
                         .map(difference -> (Map<?, ?>) ((Map<?, ?>) difference).get("nodes"))
@@ -72,5 +77,33 @@ class ClusterInventoryTest extends ClusterCodecContract {
     @Override
     protected byte[] withUnknownField(byte[] message) {
         return new String(message, UTF_8).replace("}}", ",\"newer\":1}}").getBytes(UTF_8);
+    }
+
+    @Test
+    void reportsDifferenceOnlyAfterUninterruptedGracePeriod() {
+        var inventory = new ClusterInventory();
+        var peer = new RecordingPeer();
+        InMemoryChannel channel = connect(inventory, "2.0.0", peer);
+        long grace = ClusterInventory.GRACE.toNanos();
+        for (long start : List.of(0L, 2 * grace)) {
+            channel.other().sendLater(samples().get("inventory"));
+            loop.runUntilIdle();
+            assertThat(inventory.lastingDifferences(start)).isEmpty();
+            assertThat(inventory.lastingDifferences(start + grace))
+                    .isEqualTo(Map.of("n2", "differs from this node in a"));
+
+            channel.other().sendLater(peer.received().getFirst());
+            loop.runUntilIdle();
+            assertThat(inventory.lastingDifferences(start + grace)).isEmpty();
+        }
+    }
+
+    @Test
+    void namesMembersWithoutInventory() {
+        var inventory = new ClusterInventory();
+        connect(inventory, "1.0.0", new RecordingPeer());
+
+        assertThat(inventory.compare("n1", Set.of("n2", "n3")))
+                .containsEntry("unanswered_nodes", List.of("n2", "n3"));
     }
 }

@@ -101,6 +101,8 @@ final class EmbeddedFramework {
                 entry("felix.fileinstall.filter", ".*\\.(cfg|config)|features\\.properties"),
                 entry("felix.fileinstall.poll", Long.toString(settings.watchInterval().toMillis())),
                 entry("felix.fileinstall.noInitialDelay", "true"),
+                // Only polling notices that a symbolic link has a new target.
+                entry("felix.fileinstall.disableNio2", "true"),
                 entry("felix.fileinstall.enableConfigSave", "false"),
                 entry("felix.fileinstall.tmpdir", layout.data().resolve("tmp").toString()),
                 entry("felix.fileinstall.log.default", "jul"),

@@ -10,6 +10,8 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.spi.deploy.UpdateCheck;
+import io.patchbay.spi.deploy.UpdateCheck.Failure;
+import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.retry.Backoff;
 
@@ -62,6 +64,12 @@ public final class ConnectionSupervisor implements AutoCloseable {
     private volatile @Nullable SupervisedConnection connection;
     private volatile String currentError = "not configured";
     private volatile boolean isClosed;
+
+    /** The last version whose attempt to open has ended. */
+    private volatile int attemptedVersion;
+
+    /** The version whose connector has thrown an {@link Error} in the latest attempt, or 0. */
+    private volatile int defectiveVersion;
 
     /** Opens and closes the connections of the current version. */
     private volatile @Nullable ConnectorExecutor executor;
@@ -220,6 +228,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
         }
         synchronized (this) {
             openedVersion = expectedVersion;
+            attemptedVersion = expectedVersion;
             connection = current;
             currentError = "";
             notifyAll();
@@ -258,27 +267,30 @@ public final class ConnectionSupervisor implements AutoCloseable {
                                     throw e;
                                 }
                             });
+            defectiveVersion = 0;
             LOG.info("Link {} is open ({})", name, PluginGuard.describe(currentConnector));
             return current;
         } catch (ConfigException e) {
-            recordOpenFailure(String.valueOf(e.getMessage()), e);
+            recordOpenFailure(String.valueOf(e.getMessage()), e, expectedVersion);
             synchronized (this) {
                 awaitVersionChange(expectedVersion);
             }
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception | Error e) {
-            recordOpenFailure(ErrorMessages.describe(e), e);
+            recordOpenFailure(ErrorMessages.describe(e), e, expectedVersion);
         }
         return null;
     }
 
-    private void recordOpenFailure(String cause, Throwable e) {
+    private void recordOpenFailure(String cause, Throwable e, int failed) {
         if (!cause.equals(currentError)) {
             LOG.warn("Failed to open link {}: {}", name, cause);
             LOG.debug("Failed to open link {}", name, e);
         }
         currentError = cause;
+        defectiveVersion = e.getCause() instanceof PluginException ? failed : 0;
+        attemptedVersion = failed;
     }
 
     /** Waits for an update or shutdown. The caller must hold this object's lock. */
@@ -370,6 +382,32 @@ public final class ConnectionSupervisor implements AutoCloseable {
         return isWorking()
                 ? Optional.empty()
                 : Optional.of("link " + name + " no longer opens: " + currentError());
+    }
+
+    /** Returns why a configured link does not work. */
+    public Optional<Failure> failure() {
+        Failure.Kind kind;
+        String bundle;
+        synchronized (this) {
+            if (spec == null) {
+                return Optional.empty();
+            }
+            bundle = connector == null ? "" : PluginGuard.bundleName(connector);
+            ConnectorExecutor opening = executor;
+            if (opening == null) {
+                kind = Failure.Kind.MISSING;
+            } else if (attemptedVersion != version && opening.currentError().isEmpty()) {
+                kind = Failure.Kind.PENDING;
+            } else {
+                kind =
+                        defectiveVersion == version
+                                ? Failure.Kind.DEFECTIVE
+                                : Failure.Kind.UNAVAILABLE;
+            }
+        }
+        return isWorking()
+                ? Optional.empty()
+                : Optional.of(new Failure(kind, bundle, "link " + name + ": " + currentError()));
     }
 
     /** Most connectors connect in the background, so being open is not enough. */

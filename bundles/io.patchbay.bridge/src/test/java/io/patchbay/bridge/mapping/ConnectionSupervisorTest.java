@@ -7,10 +7,13 @@ import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.spi.deploy.UpdateCheck.Baseline;
+import io.patchbay.spi.deploy.UpdateCheck.Failure;
+import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -75,5 +78,31 @@ class ConnectionSupervisorTest {
 
             assertThat(backoff.get()).isEqualTo(4);
         }
+    }
+
+    @Test
+    void distinguishesDefectiveConnectorFromBrokerThatIsDown() {
+        var spec = new LinkSpec("link", "test", Map.of(), UnknownKeyPolicy.REJECT);
+        BridgeConnector defective =
+                (name, settings) -> {
+                    throw new NoClassDefFoundError("Client");
+                };
+        BridgeConnector refused =
+                (name, settings) -> {
+                    throw new IOException("refused");
+                };
+        try (var link = new ConnectionSupervisor("link", settings -> settings, () -> NEVER)) {
+            link.update(spec, null);
+            awaitFailure(link, Failure.Kind.MISSING);
+            link.update(spec, PluginGuard.guard(BridgeConnector.class, defective));
+            awaitFailure(link, Failure.Kind.DEFECTIVE);
+            link.update(spec, PluginGuard.guard(BridgeConnector.class, refused));
+            awaitFailure(link, Failure.Kind.UNAVAILABLE);
+        }
+    }
+
+    private static void awaitFailure(ConnectionSupervisor link, Failure.Kind kind) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> link.failure().orElseThrow().kind() == kind);
     }
 }

@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
 import java.sql.Driver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /**
  * Starts and stops bundles on separate threads, because their code may never return. Thread-safe.
@@ -265,18 +268,31 @@ public final class BundleRunner {
 
     /** Records what the users of plug-ins report as working, before a bundle is replaced. */
     public UpdateCheck.Baseline beforeUpdate() {
-        var baselines = new ArrayList<UpdateCheck.Baseline>();
+        return UpdateCheck.Baseline.allOf(askChecks(UpdateCheck::beforeUpdate));
+    }
+
+    /** See {@link UpdateCheck#failures}. */
+    public Optional<List<UpdateCheck.Failure>> failures() {
+        var answers = askChecks(UpdateCheck::failures);
+        return answers.stream().anyMatch(Optional::isEmpty)
+                ? Optional.empty()
+                : Optional.of(
+                        answers.stream().flatMap(each -> each.orElseThrow().stream()).toList());
+    }
+
+    private <T> List<T> askChecks(Function<UpdateCheck, T> question) {
+        var answers = new ArrayList<T>();
         try {
             for (var reference : context.getServiceReferences(UpdateCheck.class, null)) {
                 UpdateCheck check = context.getService(reference);
                 if (check != null) {
-                    baselines.add(check.beforeUpdate());
+                    answers.add(question.apply(check));
                     context.ungetService(reference);
                 }
             }
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e); // impossible without a filter
         }
-        return UpdateCheck.Baseline.allOf(baselines);
+        return answers;
     }
 }

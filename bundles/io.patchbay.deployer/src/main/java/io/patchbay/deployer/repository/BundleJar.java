@@ -143,6 +143,15 @@ public record BundleJar(
         return file.isEmpty();
     }
 
+    /** Returns whether the bundle imports the connector API. Reads the jar. */
+    boolean mayBeConnector() throws IOException {
+        try (var jar = new JarFile(path.toFile())) {
+            String imports =
+                    jar.getManifest().getMainAttributes().getValue(Constants.IMPORT_PACKAGE);
+            return imports != null && imports.contains("io.patchbay.api.bridge");
+        }
+    }
+
     public boolean hasContentOf(BundleJar other) {
         return checksum.equals(other.checksum);
     }

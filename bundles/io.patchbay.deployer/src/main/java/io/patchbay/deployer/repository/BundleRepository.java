@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -55,6 +57,10 @@ public final class BundleRepository {
     /** The IDs of the jars that were postponed before the restart and have not been retried. */
     private final Set<String> postponedAtStart;
 
+    /** The checksums of the jars that do not count as good merely because they have started. */
+    private final Set<String> unverified = new HashSet<>();
+
+    private @Nullable BundleJar demoted;
     private List<BundleJar> shipped = List.of();
 
     /**
@@ -117,6 +123,7 @@ public final class BundleRepository {
                                 + attributes.fileKey();
                 if (known == null || !known.stamp().equals(stamp)) {
                     BundleJar jar = stage(path, attributes.lastModifiedTime().toMillis());
+                    inheritLastGood(jar, present);
                     files.put(name, new DeployedFile(stamp, jar, "", lastGood(name)));
                 }
             } catch (InvalidBundleException | IOException e) {
@@ -130,6 +137,16 @@ public final class BundleRepository {
                 }
             }
         }
+    }
+
+    /** File names often contain the version, so an update may replace a file with another one. */
+    private void inheritLastGood(BundleJar jar, List<Path> present) {
+        state.lastGood.keySet().stream()
+                .filter(file -> !present.contains(deploy.resolve(file)))
+                .flatMap(file -> Stream.ofNullable(lastGood(file)))
+                .filter(former -> former.name().equals(jar.name()))
+                .max(BundleJar.PRECEDENCE)
+                .ifPresent(former -> state.lastGood.putIfAbsent(jar.file(), former.checksum()));
     }
 
     private BundleJar stage(Path source, long modified) throws IOException, InvalidBundleException {
@@ -213,6 +230,7 @@ public final class BundleRepository {
 
     private boolean needsStandIn(@Nullable BundleJar current, BundleJar lastGood) {
         return current == null
+                || isDemoted(current)
                 || (rejection(current).isPresent() && !current.hasContentOf(lastGood));
     }
 
@@ -221,17 +239,70 @@ public final class BundleRepository {
         var selected = new TreeMap<String, BundleJar>();
         jars().stream()
                 .filter(jar -> rejection(jar).isEmpty())
-                .sorted(BundleJar.PRECEDENCE)
+                .sorted(
+                        Comparator.comparing((BundleJar jar) -> !isDemoted(jar))
+                                .thenComparing(BundleJar.PRECEDENCE))
                 .forEach(jar -> selected.put(jar.name(), jar));
         return selected;
     }
 
     /** Returns whether a jar would be selected if the other jars of its bundle were rejected. */
     public boolean canFallBackTo(BundleJar jar) {
+        return usableJars().anyMatch(jar::hasContentOf);
+    }
+
+    /** Returns the jar that would be selected if the given one were rejected. */
+    public Optional<BundleJar> fallbackOf(BundleJar jar) {
+        return usableJars()
+                .filter(other -> other.name().equals(jar.name()) && !other.hasContentOf(jar))
+                .max(BundleJar.PRECEDENCE);
+    }
+
+    private Stream<BundleJar> usableJars() {
         Stream<BundleJar> standIns =
                 files.values().stream().flatMap(file -> Stream.ofNullable(file.lastGood()));
-        return Stream.concat(jars().stream(), standIns)
-                .anyMatch(other -> other.hasContentOf(jar) && rejection(other).isEmpty());
+        return Stream.concat(jars().stream(), standIns).filter(jar -> rejection(jar).isEmpty());
+    }
+
+    /** Gives one jar the lowest precedence of its bundle, until this is called with null. */
+    public void demote(@Nullable BundleJar jar) {
+        demoted = jar;
+    }
+
+    private boolean isDemoted(BundleJar jar) {
+        return demoted != null && demoted.hasContentOf(jar);
+    }
+
+    /**
+     * Keeps the fallbacks of the connectors that have never run here until {@link #verified}.
+     *
+     * @return their symbolic names, and the names of invalid files that may be such connectors
+     */
+    public Set<String> markNewConnectors() throws IOException {
+        var names = new TreeSet<String>();
+        for (var file : files.entrySet()) {
+            BundleJar jar = file.getValue().jar();
+            if (jar == null && file.getValue().lastGood() == null) {
+                names.add(file.getKey());
+            } else if (jar != null
+                    && !state.lastGood.containsValue(jar.checksum())
+                    && jar.mayBeConnector()) {
+                unverified.add(jar.checksum());
+                names.add(jar.name());
+            }
+        }
+        return names;
+    }
+
+    public boolean isUnverified(BundleJar jar) {
+        return unverified.contains(jar.checksum());
+    }
+
+    /** Records the new connectors among the running jars as good. */
+    public void verified(List<BundleJar> running) {
+        List<BundleJar> accepted = running.stream().filter(this::isUnverified).toList();
+        unverified.clear();
+        accepted.forEach(jar -> started(jar, fallbackOf(jar).orElse(null)));
     }
 
     /** Returns why each file that is not a bundle is invalid, by file name. */
@@ -311,7 +382,10 @@ public final class BundleRepository {
     /** Records that a jar has started successfully. */
     public void started(BundleJar jar, @Nullable BundleJar replaced) {
         state.postponed.remove(jar.id());
-        if (replaced != null && !replaced.hasContentOf(jar)) {
+        if (isUnverified(jar)) {
+            return;
+        }
+        if (replaced != null && !replaced.hasContentOf(jar) && !isUnverified(replaced)) {
             state.previous.put(jar.name(), replaced.checksum());
         }
         DeployedFile file = files.get(jar.file());

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,6 +47,7 @@ class BundleRepositoryTest {
         manifest.getMainAttributes().putValue("Bundle-SymbolicName", NAME);
         manifest.getMainAttributes().putValue("Bundle-Version", version);
         manifest.getMainAttributes().putValue("Build", Integer.toString(++builds));
+        manifest.getMainAttributes().putValue("Import-Package", "io.patchbay.api.bridge");
         var bytes = new ByteArrayOutputStream();
         new JarOutputStream(bytes, manifest).close();
         return bytes.toByteArray();
@@ -304,5 +306,29 @@ class BundleRepositoryTest {
         restart();
 
         assertThat(repository.selected()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a.jar", "renamed.jar"})
+    void keepsFallbackOfConnectorReplacedWhileStoppedUntilItIsVerified(String file)
+            throws Exception {
+        run("a.jar", "1");
+        Files.delete(base.resolve("deploy/a.jar"));
+        write(file, jar("2"));
+        for (int i = 0; i < 2; i++) {
+            restart();
+            running = null;
+            assertThat(repository.markNewConnectors()).containsExactly(NAME);
+            start();
+        }
+        repository.demote(running);
+        assertSelected("1.0.0", "deploy/" + file);
+        repository.demote(null);
+
+        repository.verified(List.of(running));
+
+        restart();
+        assertThat(repository.markNewConnectors()).isEmpty();
+        assertThat(repository.rollBack(NAME).orElseThrow().version()).hasToString("1.0.0");
     }
 }

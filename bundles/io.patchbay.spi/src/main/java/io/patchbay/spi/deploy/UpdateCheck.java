@@ -10,10 +10,35 @@ import java.util.Optional;
  * after an update. Thread-safe; its methods return in bounded time.
  */
 @ConsumerType
-@FunctionalInterface
 public interface UpdateCheck {
     /** Records what works now. Called before the current version of any bundle is stopped. */
     Baseline beforeUpdate();
+
+    /**
+     * Returns what does not work now, or empty while the configuration is still being loaded. The
+     * deployer polls this at startup, when there is no baseline.
+     */
+    Optional<List<Failure>> failures();
+
+    /**
+     * A use of a plug-in that does not work.
+     *
+     * @param bundle the symbolic name of the plug-in, or an empty string if it is missing
+     * @param message a description for operators, without secrets
+     */
+    record Failure(Kind kind, String bundle, String message) {
+        /** What is known about the cause. */
+        public enum Kind {
+            /** The first attempt has begun only recently. */
+            PENDING,
+            /** The cause may be the plug-in or the remote system. */
+            UNAVAILABLE,
+            /** The plug-in has thrown an error that no remote system can cause. */
+            DEFECTIVE,
+            /** No bundle provides the plug-in. */
+            MISSING
+        }
+    }
 
     /** What worked before an update. It holds no resources. */
     @ConsumerType

@@ -71,6 +71,10 @@ public enum ProblemKind {
     /** A bundle was rejected, has failed or cannot start. Subject: its symbolic name. */
     BUNDLE_FAILED(Severity.WARNING, "replace or remove the jar; see 'patchbay bundle list'"),
 
+    /** Another node has run other bundles for some time. Subject: that node. */
+    BUNDLES_DIFFER(
+            Severity.WARNING, "deploy the same jars and features; see 'patchbay bundle diff'"),
+
     /** A bundle hangs, so its services may still be in use. Subject: its symbolic name. */
     RESTART_REQUIRED(Severity.ERROR, "restart the node"),
 

@@ -99,6 +99,11 @@ public final class PluginGuard {
                 .orElseGet(() -> unwrap(service).getClass().getName());
     }
 
+    /** Returns the symbolic name of a service's bundle, or an empty string outside OSGi. */
+    public static String bundleName(Object service) {
+        return bundleOf(service).map(Bundle::getSymbolicName).orElse("");
+    }
+
     private static String describeBundle(Bundle bundle) {
         return "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion();
     }
