@@ -113,7 +113,7 @@ async function request(method, target, { query, body } = {}) {
 export const api = {
   get: (target, query) => request('GET', target, { query }),
   post: (target, body, query) => request('POST', target, { body, query }),
-  put: (target, body) => request('PUT', target, { body }),
+  put: (target, body, query) => request('PUT', target, { body, query }),
   delete: (target, query) => request('DELETE', target, { query }),
 };
 

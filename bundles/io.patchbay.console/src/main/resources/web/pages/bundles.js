@@ -1,13 +1,15 @@
-// The bundles and features of this node.
+// The bundles and features of all nodes.
 
 import { api, path } from '../core/api.js';
 import { Resource } from '../core/resource.js';
+import { memberNames, needingRollback, rollOut } from '../core/rollout.js';
 import { html, nothing, update } from '../core/view.js';
 import { badges, button, emptyState, iconButton, mono, status, withNote, wrapped } from '../ui/elements.js';
-import { confirmDialog, formDialog, perform } from '../ui/overlays.js';
+import { formDialog, toastFailure } from '../ui/overlays.js';
 import { filteredTable } from '../ui/table.js';
 
 const LEVELS = { active: 'success', waiting: 'warning', failed: 'danger', rejected: 'danger', blocked: 'danger' };
+const STEP_LEVELS = { changing: 'warning', restoring: 'warning', done: 'success', 'not restored': 'danger' };
 const DEPLOYMENT_HINT = 'This needs "api.enabled" in io.patchbay.deployer.cfg and the permission patchbay.deploy.';
 
 const isDeployed = (bundle) => bundle.source?.startsWith('deploy/');
@@ -24,23 +26,61 @@ function failureReason({ reason, components = [] }) {
     .map((component) => `${component.name}: ${component.reason}`).join('; ');
 }
 
-function upload() {
+/** Lists the rows of all nodes. Those with the same key become one, which names or counts its nodes. */
+async function listByNode(target, key) {
+  const all = await api.get(target, { node: '*' });
+  const count = new Set(all.map((row) => row.node)).size;
+  return [...Map.groupBy(all, key).values()].map((rows) =>
+    ({ ...rows[0], nodes: count > 1 && rows.length === count ? [`${count} nodes`] : rows.map((row) => row.node) }));
+}
+
+/**
+ * Asks for the nodes, and shows the progress of a change. See rollOut for its properties.
+ *
+ * @param spec.done receives the last result and returns the success message
+ */
+async function changeDialog({ fields = [], done, ...spec }, change) {
+  const nodes = await memberNames().catch(toastFailure);
+  if (!nodes) {
+    return;
+  }
+  const steps = new Map();
+  const report = (node, state) => {
+    steps.set(node, state);
+    update();
+  };
+  const choice = { name: 'node', label: 'Nodes', type: 'select', options: ['', ...nodes], placeholder: 'All, one at a time' };
   formDialog({
-    title: 'Upload a bundle',
-    text: `The jar runs inside the router, on this node only. ${DEPLOYMENT_HINT}`,
-    submitLabel: 'Upload',
-    fields: [{ name: 'jar', label: 'Jar file', type: 'file', isRequired: true }],
-    action: async ({ jar }) => {
-      await api.post('/bundles', jar);
-      return `Deployed ${jar.name}.`;
+    submitLabel: spec.title,
+    ...spec,
+    fields: nodes.length > 1 ? [...fields, choice] : fields,
+    progress: () => html`<div role="status">${[...steps].map(([node, state]) => html`
+      <p class="d-flex justify-content-between">${mono(node)} ${status(state, STEP_LEVELS[state] ?? 'secondary')}</p>`)}</div>`,
+    action: async ({ node = nodes[0], ...values }) => {
+      const send = (query) => change.send(query, values);
+      steps.clear();
+      return done(await (node ? send({ node }) : rollOut({ ...change, send }, report)), values);
     },
   });
 }
 
+function upload() {
+  changeDialog({
+    title: 'Upload a bundle',
+    text: `The jar runs inside the router. ${DEPLOYMENT_HINT}`,
+    submitLabel: 'Upload',
+    fields: [{ name: 'jar', label: 'Jar file', type: 'file', isRequired: true }],
+    done: (result, { jar }) => `Deployed ${jar.name}.`,
+  }, { subject: 'bundle', send: (query, { jar }) => api.post('/bundles', jar, query) });
+}
+
 function rollBack({ name }) {
-  confirmDialog('Roll back', `This stops ${name} and starts its previous version. ${DEPLOYMENT_HINT}`, async () => {
-    await api.post(path`/bundles/${name}/rollback`);
-    return `Rolled back ${name}.`;
+  const text = `This stops ${name} and starts its previous version. ${DEPLOYMENT_HINT}`;
+  changeDialog({ title: 'Roll back', text, style: 'danger', done: () => `Rolled back ${name}.` }, {
+    subject: 'bundle',
+    bundle: name,
+    select: needingRollback,
+    send: (query) => api.post(path`/bundles/${name}/rollback`, undefined, query),
   });
 }
 
@@ -55,21 +95,24 @@ function whatStops(name, bundles) {
 
 function remove({ name }, bundles) {
   const text = `This deletes all jars of ${name} from deploy/. ${whatStops(name, bundles)} ${DEPLOYMENT_HINT}`;
-  confirmDialog('Remove bundle', text, async () => {
-    await api.delete(path`/bundles/${name}`);
-    return `Removed ${name}.`;
+  changeDialog({ title: 'Remove bundle', text, style: 'danger', done: () => `Removed ${name}.` }, {
+    subject: 'bundle',
+    bundle: name,
+    select: (all) => all.filter((node) => node.deployed),
+    send: (query) => api.delete(path`/bundles/${name}`, query),
   });
 }
 
 const BUNDLES = {
   noun: 'bundle',
-  key: (bundle) => `${bundle.name} ${bundle.source} ${bundle.sha256}`,
-  text: (bundle) => `${bundle.name} ${bundle.state} ${bundle.provides ?? ''}`,
+  key: (bundle) => `${bundle.name} ${bundle.source} ${bundle.sha256} ${bundle.version} ${bundle.state} ${bundle.reason}`,
+  text: (bundle) => `${bundle.name} ${bundle.state} ${bundle.provides ?? ''} ${bundle.nodes}`,
   columns: [
     { title: 'Bundle', cell: (bundle) => wrapped(withNote(html`<strong>${bundle.name}</strong>`, bundle.source)) },
     { title: 'Version', cell: (bundle) => mono(bundle.version ?? '–') },
     { title: 'State', cell: (bundle) =>
       wrapped(withNote(status(bundle.state, LEVELS[bundle.state] ?? 'secondary'), failureReason(bundle))) },
+    { title: 'Nodes', cell: (bundle) => badges(bundle.nodes) },
     { title: 'Provides', cell: (bundle) => badges(bundle.provides) },
   ],
   empty: emptyState('box-seam', 'No bundles'),
@@ -88,9 +131,9 @@ export const bundlesPage = {
   id: 'bundles',
   title: 'Bundles',
   icon: 'box-seam',
-  description: 'The code that runs on this node. Problems are listed first.',
+  description: 'The code that runs on each node. Problems are listed first.',
   open() {
-    const bundles = new Resource(async () => (await api.get('/bundles')).sort(byRelevance));
+    const bundles = new Resource(async () => (await listByNode('/bundles', BUNDLES.key)).sort(byRelevance));
     return {
       resources: [bundles],
       isLive: true,
@@ -100,48 +143,42 @@ export const bundlesPage = {
   },
 };
 
-const installing = new Set();
-
-async function install({ name }) {
-  installing.add(name);
-  update();
-  await perform(async () => {
-    const { installed = [name] } = await api.put(path`/features/${name}`);
-    return `Installed ${installed.join(', ')}.`;
-  });
-  installing.delete(name);
-  update();
+function install({ name }) {
+  changeDialog({
+    title: 'Install feature',
+    text: `This starts ${name} and the features that it requires.`,
+    done: ({ installed }) => `Installed ${installed.join(', ') || name}.`,
+  }, { subject: 'feature', send: (query) => api.put(path`/features/${name}`, undefined, query) });
 }
 
 function uninstall({ name }) {
-  const text = `This stops ${name} and the default features that depend on it, which may include this console.`;
-  confirmDialog('Uninstall feature', text, async () => {
-    const { uninstalled = [name] } = await api.delete(path`/features/${name}`);
-    return `Uninstalled ${uninstalled.join(', ')}.`;
-  });
+  changeDialog({
+    title: 'Uninstall feature',
+    text: `This stops ${name} and the default features that depend on it, which may include this console.`,
+    style: 'danger',
+    done: ({ uninstalled }) => `Uninstalled ${uninstalled.join(', ') || name}.`,
+  }, { subject: 'feature', send: (query) => api.delete(path`/features/${name}`, query) });
 }
 
-function featureState({ name, installed }) {
-  if (installing.has(name)) {
-    return status('installing', 'warning');
-  }
+function featureState({ installed }) {
   return installed ? status('installed', 'success') : status('available', 'secondary');
 }
 
 const FEATURES = {
   noun: 'feature',
-  key: (feature) => feature.name,
+  key: (feature) => `${feature.name} ${feature.installed}`,
   text: (feature) => `${feature.name} ${feature.description}`,
   columns: [
     { title: 'Feature', cell: (feature) => withNote(html`<strong>${feature.name}</strong>`, feature.description) },
     { title: 'State', cell: featureState },
+    { title: 'Nodes', cell: (feature) => badges(feature.nodes) },
     { title: 'Requires', cell: (feature) => badges(feature.requires) },
   ],
   actions(feature) {
     const [label, action] = feature.installed ? ['Uninstall', uninstall] : ['Install', install];
     return html`
       <button type="button" class="btn btn-sm btn-${feature.installed ? 'default' : 'primary'}"
-        aria-label="${label} ${feature.name}" ?disabled=${installing.has(feature.name)}
+        aria-label="${label} ${feature.name}"
         @click=${() => action(feature)}>${label}</button>`;
   },
   empty: emptyState('puzzle', 'No features'),
@@ -151,9 +188,10 @@ export const featuresPage = {
   id: 'features',
   title: 'Features',
   icon: 'puzzle',
-  description: 'Optional parts of Patchbay, installed on this node without a restart.',
+  description: 'Optional parts of Patchbay, installed without a restart.',
   open() {
-    const features = new Resource(async () => (await api.get('/features')).sort((a, b) => a.installed - b.installed));
+    const features = new Resource(async () => (await listByNode('/features', FEATURES.key))
+      .sort((a, b) => a.installed - b.installed));
     return { resources: [features], view: filteredTable(features, FEATURES) };
   },
 };

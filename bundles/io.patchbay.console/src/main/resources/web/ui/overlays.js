@@ -66,12 +66,13 @@ export function closeDialog() {
 /**
  * Shows a form in a dialog, which stays open if the action fails.
  *
+ * @param spec.progress returns content that changes while the action runs
  * @param spec.action receives the values and resolves to a success message
  */
-export function formDialog({ title, text, fields = [], submitLabel = 'Save', style, isWide, action }) {
+export function formDialog({ title, text, fields = [], submitLabel = 'Save', style, isWide, progress, action }) {
   const intro = text ? html`<p>${text}</p>` : nothing;
   const secondary = html`<button type="button" class="btn btn-default" @click=${closeDialog}>Cancel</button>`;
-  const view = () => form.view(submitLabel, { intro, secondary, style });
+  const view = () => form.view(submitLabel, { intro: html`${intro}${progress?.()}`, secondary, style });
   const isOpen = () => dialog?.view === view;
   const form = new Form(fields, async (values) => {
     try {

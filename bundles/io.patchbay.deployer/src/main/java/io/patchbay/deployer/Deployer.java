@@ -49,6 +49,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reconciles the running bundles with the {@link BundleRepository}.
@@ -88,6 +89,7 @@ final class Deployer implements StartupVerifier.Bundles {
     private final ProblemReporter problems = new ProblemReporter();
     private final ProblemReporter pluginProblems = new ProblemReporter();
     private final Semaphore wakeUp = new Semaphore(0);
+    private final Checkpoints checkpoints = new Checkpoints();
     private final StartupVerifier verifier;
     private final Thread verification =
             Thread.ofPlatform().daemon().name("patchbay-verification").unstarted(this::verify);
@@ -96,7 +98,9 @@ final class Deployer implements StartupVerifier.Bundles {
     private final Map<String, Change> changes = new HashMap<>();
     private final Map<String, Bundle> blockedSingletons = new HashMap<>();
     private final Set<String> misconfigured = new HashSet<>();
-    private final Set<String> rollbacks = new HashSet<>();
+
+    /** The checksum of the jar to which a bundle is being rolled back on request, by name. */
+    private final Map<String, String> rollbacks = new HashMap<>();
 
     /** The bundles that have not reached their final state, which may take several transactions. */
     private final Map<String, ServiceRegistration<Deployment>> pending = new HashMap<>();
@@ -537,9 +541,11 @@ final class Deployer implements StartupVerifier.Bundles {
         BundleJar jar = next.jar();
         running.put(jar.name(), next);
         reported.remove(jar.id());
-        repository.started(jar, previous == null ? null : previous.jar());
+        boolean isRequested = jar.checksum().equals(rollbacks.remove(jar.name()));
+        // A rollback keeps its target, so that repeating it does not roll forward again.
+        repository.started(jar, previous == null || isRequested ? null : previous.jar());
         repository.retryRejected();
-        boolean isRequested = rollbacks.remove(jar.name());
+
         if (previous == null) {
             if (!(isStarting && jar.isShipped())) {
                 log.installed(jar);
@@ -568,7 +574,9 @@ final class Deployer implements StartupVerifier.Bundles {
         } else {
             repository.reject(jar, failure.reason(), false);
         }
-        rollbacks.remove(jar.name());
+        if (jar.checksum().equals(rollbacks.remove(jar.name())) && previous != null) {
+            repository.keepRunning(previous.jar(), jar);
+        }
         if (previous != null && failure.isRestored()) {
             reported.put(jar.id(), failure.reason());
             log.restored(previous.jar(), jar, failure.reason(), failure.cause());
@@ -636,7 +644,9 @@ final class Deployer implements StartupVerifier.Bundles {
         var inUse = new ArrayList<>(running.values());
         changes.values()
                 .forEach(change -> Optional.ofNullable(change.next()).ifPresent(inUse::add));
-        repository.save(inUse.stream().map(InstalledBundle::jar).toList());
+        repository.save(
+                Stream.concat(inUse.stream().map(InstalledBundle::jar), checkpoints.jars().stream())
+                        .toList());
     }
 
     /** Returns why the router is not ready. Does not block. */
@@ -685,8 +695,47 @@ final class Deployer implements StartupVerifier.Bundles {
     /** See {@link BundleRepository#rollBack}. The next replacement is reported as a rollback. */
     synchronized Optional<BundleJar> rollBack(String name) throws IOException {
         Optional<BundleJar> restored = repository.rollBack(name);
-        restored.ifPresent(jar -> rollbacks.add(name));
+        restored.ifPresent(jar -> rollbacks.put(name, jar.checksum()));
         return restored;
+    }
+
+    Checkpoints checkpoints() {
+        return checkpoints;
+    }
+
+    /** Restores the jars of a checkpoint, and blocks until that has taken effect. */
+    synchronized void restore(Checkpoints.Jars saved) throws IOException, InterruptedException {
+        String name = saved.snapshot().name();
+        fileChanged(""); // the change may still be in progress, or have failed halfway
+        awaitSettled(List.of(name));
+        repository.restore(saved.snapshot());
+        rollbacks.put(name, saved.running());
+        fileChanged("");
+        awaitSettled(List.of(name));
+    }
+
+    /** Returns the checksum of the running jar of a bundle, or an empty string. */
+    synchronized String runningChecksum(String name) {
+        InstalledBundle current = running.get(name);
+        return current == null ? "" : current.jar().checksum();
+    }
+
+    /** Waits until the bundles are active, and otherwise returns one that is not. */
+    Optional<BundleStatus> awaitActive(List<String> names) throws InterruptedException {
+        var deadline = new RunningTimeout(timeout.get());
+        while (true) {
+            Optional<BundleStatus> inactive =
+                    names.stream()
+                            .flatMap(name -> status(name).stream().limit(1))
+                            .filter(status -> status.state() != BundleStatus.State.ACTIVE)
+                            .findFirst();
+            if (inactive.isEmpty()
+                    || inactive.get().state() != BundleStatus.State.WAITING
+                    || deadline.hasExpired()) {
+                return inactive;
+            }
+            Thread.sleep(FILE_POLL_INTERVAL);
+        }
     }
 
     /** Blocks until the deployer has reconciled the given bundles with the repository. */

@@ -24,6 +24,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.deployer.feature.Feature;
 import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.repository.BundleJar;
+import io.patchbay.deployer.repository.BundleRepository;
 import io.patchbay.deployer.repository.InvalidBundleException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
@@ -34,6 +35,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -50,9 +53,14 @@ record DeployerProcedures(
 
     /** The bundles that carry a management call, which must be answered before they stop. */
     private static final String CALL_PATH =
-            "io\\.patchbay\\.(core|security|http|(store|management|transport|serializer).*)";
+            "io\\.patchbay\\.(core|security|http|cluster|(store|management|transport|serializer).*)";
+
+    /** The bundles without which a node cannot answer the admin API or another node. */
+    private static final String ROLLOUT_PATH =
+            "io\\.patchbay\\.(core|security|http|cluster|(store|management).*)";
 
     private static final String FORCE = "force";
+    private static final String CHECKPOINT = "checkpoint";
 
     private static final Schema COMPONENT =
             object("Component").required(STRING, "name", "state").optional(STRING, "reason");
@@ -77,6 +85,12 @@ record DeployerProcedures(
     private static final Schema FEATURE_CHANGE =
             object("FeatureChange").optional(STRING.list(), "installed", "uninstalled");
 
+    private static final Schema CHECKPOINT_INFO =
+            object("Checkpoint")
+                    .required(STRING, "id")
+                    .optional(STRING, "running", "previous")
+                    .optional(BOOLEAN, "deployed");
+
     /** A handler that may block. */
     @FunctionalInterface
     private interface Operation {
@@ -90,6 +104,8 @@ record DeployerProcedures(
 
     private List<ManagementProcedure> declarations() {
         Parameter name = required("name", STRING);
+        Parameter id = required("id", STRING);
+        Parameter checkpoint = keyword(CHECKPOINT, STRING);
         Parameter jar = required("jar", binary("application/java-archive"));
         return List.of(
                 onMaster("bundle.list", "List the bundles and jars of this node")
@@ -102,25 +118,54 @@ record DeployerProcedures(
                         .returns(BUNDLES)
                         .route("GET /bundles/{bundle}")
                         .handledBy(blocking(call -> toJson(find(call.stringArg("name"))))),
-                onMaster("bundle.install", "Install or update a bundle", jar)
+                onMaster("bundle.install", "Install or update a bundle", jar, checkpoint)
                         .onNode()
                         .returns(BUNDLES)
                         .requires(Action.DEPLOY)
                         .maxBodyBytes(48 << 20)
                         .route("POST /bundles")
                         .handledBy(blocking(this::install)),
-                onMaster("bundle.remove", "Remove the deployed jars of a bundle", name)
+                onMaster("bundle.remove", "Remove the deployed jars of a bundle", name, checkpoint)
                         .onNode()
                         .returns(BUNDLES)
                         .requires(Action.DEPLOY)
                         .route("DELETE /bundles/{bundle}")
                         .handledBy(blocking(this::remove)),
-                onMaster("bundle.rollback", "Restore the previous version of a bundle", name)
+                onMaster(
+                                "bundle.rollback",
+                                "Restore the previous version of a bundle",
+                                name,
+                                checkpoint)
                         .onNode()
                         .returns(BUNDLES)
                         .requires(Action.DEPLOY)
                         .route("POST /bundles/{bundle}/rollback")
                         .handledBy(blocking(this::rollBack)),
+                onMaster(
+                                "bundle.checkpoint.create",
+                                "Prepare a reversible change of a bundle",
+                                keyword("bundle", STRING))
+                        .onNode()
+                        .returns(CHECKPOINT_INFO)
+                        .requires(Action.DEPLOY)
+                        .route("POST /bundle_checkpoints")
+                        .handledBy(blocking(this::createCheckpoint)),
+                onMaster("bundle.checkpoint.restore", "Undo a change of a bundle", id)
+                        .onNode()
+                        .returns(BUNDLES)
+                        .requires(Action.DEPLOY)
+                        .route("POST /bundle_checkpoints/{id}/restore")
+                        .handledBy(blocking(this::restoreBundle)),
+                onMaster("feature.checkpoint.create", "Prepare a reversible change of the features")
+                        .onNode()
+                        .returns(CHECKPOINT_INFO)
+                        .route("POST /feature_checkpoints")
+                        .handledBy(blocking(call -> Map.of("id", deployer.checkpoints().create()))),
+                onMaster("feature.checkpoint.restore", "Undo a change of the features", id)
+                        .onNode()
+                        .returns(FEATURE_CHANGE)
+                        .route("POST /feature_checkpoints/{id}/restore")
+                        .handledBy(blocking(this::restoreFeatures)),
                 onMaster("cluster.bundle.list", "Compare the bundles of the nodes")
                         .replicated()
                         .returns(COMPARISON)
@@ -131,12 +176,17 @@ record DeployerProcedures(
                         .returns(FEATURE.list())
                         .route("GET /features")
                         .handledBy(blocking(call -> features())),
-                onMaster("feature.install", "Install a feature", name)
+                onMaster("feature.install", "Install a feature", name, checkpoint)
                         .onNode()
                         .returns(FEATURE_CHANGE)
                         .route("PUT /features/{feature}")
                         .handledBy(blocking(call -> setFeature(call, true))),
-                onMaster("feature.uninstall", "Uninstall a feature", name, keyword(FORCE, BOOLEAN))
+                onMaster(
+                                "feature.uninstall",
+                                "Uninstall a feature",
+                                name,
+                                keyword(FORCE, BOOLEAN),
+                                checkpoint)
                         .onNode()
                         .returns(FEATURE_CHANGE)
                         .route("DELETE /features/{feature}")
@@ -185,7 +235,8 @@ record DeployerProcedures(
                 deployer.edit(
                         (repository, features) -> {
                             try {
-                                return repository.add(content);
+                                return repository.add(
+                                        content, name -> beforeChange(call, repository, name));
                             } catch (InvalidBundleException e) {
                                 throw exception(
                                         INVALID_VALUE,
@@ -193,21 +244,121 @@ record DeployerProcedures(
                                         "jar");
                             }
                         });
-        return deploy(jar);
+        return deploy(call, jar);
     }
 
-    /** Applies a file in {@code deploy/} and fails if its jar is rejected. */
-    private Object deploy(BundleJar jar) throws IOException, InterruptedException {
-        List<BundleStatus> result = apply(jar.name(), jar.file());
-        for (BundleStatus status : result) {
-            if (status.checksum().equals(jar.checksum())
-                    && status.state() == BundleStatus.State.REJECTED) {
+    /** Applies a file in {@code deploy/} and fails unless its jar runs. */
+    private Object deploy(ManagementCall call, BundleJar jar)
+            throws IOException, InterruptedException {
+        String name = jar.name();
+        if (applyFile(call, jar.file(), List.of(name))) {
+            requireRunning(name, jar.checksum());
+        }
+        if (isRollout(call)) {
+            requireActive(List.of(name));
+        }
+        return toJson(deployer.status(name));
+    }
+
+    private void requireRunning(String name, String checksum) {
+        if (!deployer.runningChecksum(name).equals(checksum)) {
+            throw exception(
+                    INVALID_VALUE,
+                    deployer.status(name).stream()
+                            .filter(status -> status.checksum().equals(checksum))
+                            .map(BundleStatus::describe)
+                            .findFirst()
+                            .orElse("bundle " + name + " was changed concurrently"));
+        }
+    }
+
+    private void requireActive(List<String> bundles) throws InterruptedException {
+        Optional<BundleStatus> inactive = deployer.awaitActive(bundles);
+        if (inactive.isPresent()) {
+            throw exception(INVALID_VALUE, inactive.get().describe());
+        }
+    }
+
+    private static boolean isRollout(ManagementCall call) {
+        return !call.stringKwarg(CHECKPOINT, "").isEmpty();
+    }
+
+    private void beforeChange(ManagementCall call, BundleRepository repository, String name) {
+        beforeChange(
+                call,
+                List.of(name),
+                new Checkpoints.Jars(repository.snapshot(name), deployer.runningChecksum(name)));
+    }
+
+    private void beforeChange(ManagementCall call, List<String> bundles, Checkpoints.State state) {
+        for (String name : bundles) {
+            if (isRollout(call)
+                    && name.matches(ROLLOUT_PATH)
+                    && !deployer.runningChecksum(name).isEmpty()) {
                 throw exception(
                         INVALID_VALUE,
-                        "bundle %s was rejected: %s".formatted(jar, status.reason()));
+                        "a rollout needs bundle " + name + "; change it on each node separately");
             }
         }
-        return toJson(result);
+        deployer.checkpoints().beforeChange(call.stringKwarg(CHECKPOINT, ""), state);
+    }
+
+    private Object createCheckpoint(ManagementCall call) throws IOException {
+        String name = call.stringKwarg("bundle", "");
+        return deployer.edit(
+                (repository, features) -> {
+                    if (!repository.isWritable()) {
+                        throw exception(INVALID_VALUE, "deploy/ is read-only");
+                    }
+                    return Map.of(
+                            "id",
+                            deployer.checkpoints().create(),
+                            "running",
+                            deployer.runningChecksum(name),
+                            "previous",
+                            repository.rollbackTarget(name).map(BundleJar::checksum).orElse(""),
+                            "deployed",
+                            repository.isDeployed(name));
+                });
+    }
+
+    private Object restoreBundle(ManagementCall call) throws IOException, InterruptedException {
+        var saved = deployer.checkpoints().toRestore(call.stringArg("id"), Checkpoints.Jars.class);
+        if (saved.isEmpty()) {
+            return List.of();
+        }
+        String name = saved.get().snapshot().name();
+        deployer.restore(saved.get());
+        requireRunning(name, saved.get().running());
+        return toJson(deployer.status(name));
+    }
+
+    private Object restoreFeatures(ManagementCall call) throws IOException, InterruptedException {
+        var saved =
+                deployer.checkpoints().toRestore(call.stringArg("id"), Checkpoints.Features.class);
+        if (saved.isEmpty()) {
+            return Map.of();
+        }
+        Set<String> before = deployer.installedFeatures();
+        Set<String> after =
+                deployer.edit(
+                        (repository, features) -> {
+                            if (!features.text().equals(saved.get().text())) {
+                                features.setText(saved.get().text());
+                            }
+                            return features.read();
+                        });
+        List<String> installed = after.stream().filter(name -> !before.contains(name)).toList();
+        List<String> uninstalled = before.stream().filter(name -> !after.contains(name)).toList();
+        deployer.fileChanged(FeatureSelection.FILE_NAME);
+        deployer.awaitSettled(bundlesOf(uninstalled));
+        deployer.awaitSettled(bundlesOf(installed));
+        requireActive(bundlesOf(installed));
+        return Map.of("installed", installed, "uninstalled", uninstalled);
+    }
+
+    private List<String> bundlesOf(Collection<String> features) {
+        return deployer.catalog().bundles(features).stream().map(Feature.Entry::artifact).toList();
     }
 
     private Object remove(ManagementCall call) throws IOException, InterruptedException {
@@ -221,38 +372,53 @@ record DeployerProcedures(
                     "bundle %s provides your authentication method; log in with another one to remove it"
                             .formatted(name));
         }
-        if (!deployer.edit((repository, features) -> repository.remove(name))) {
+        boolean isRemoved =
+                deployer.edit(
+                        (repository, features) -> {
+                            beforeChange(call, repository, name);
+                            return repository.remove(name);
+                        });
+        if (!isRemoved) {
             throw exception(
                     INVALID_VALUE,
                     "bundle %s has no jar in deploy/; uninstall its feature instead"
                             .formatted(name));
         }
-        return toJson(apply(name, ""));
+        applyFile(call, "", List.of(name));
+        return toJson(deployer.status(name));
     }
 
     private Object rollBack(ManagementCall call) throws IOException, InterruptedException {
         String name = call.stringArg("name");
         find(name);
-        Optional<BundleJar> previous = deployer.rollBack(name);
+        Optional<BundleJar> previous =
+                deployer.edit(
+                        (repository, features) -> {
+                            beforeChange(call, repository, name);
+                            return deployer.rollBack(name);
+                        });
         String missing = "bundle " + name + " has no previous version";
-        return deploy(previous.orElseThrow(() -> exception(INVALID_VALUE, missing)));
+        return deploy(call, previous.orElseThrow(() -> exception(INVALID_VALUE, missing)));
     }
 
-    /** Deploys a changed file, and returns the resulting state of its bundle. */
-    private List<BundleStatus> apply(String name, String file)
+    /**
+     * Leaves the change to the directory watcher if it would interrupt the calling session.
+     *
+     * @return whether the change has been applied
+     */
+    private boolean applyFile(ManagementCall call, String file, List<String> bundles)
             throws IOException, InterruptedException {
-        applyFile(file, List.of(name));
-        return deployer.status(name);
-    }
-
-    /** Leaves the change to the directory watcher if it would interrupt the calling session. */
-    private void applyFile(String file, List<String> bundles)
-            throws IOException, InterruptedException {
-        if (bundles.stream()
-                .noneMatch(name -> name.matches(CALL_PATH) && !deployer.status(name).isEmpty())) {
-            deployer.fileChanged(file);
-            deployer.awaitSettled(bundles);
+        if (!isRollout(call)
+                && bundles.stream()
+                        .anyMatch(
+                                name ->
+                                        name.matches(CALL_PATH)
+                                                && !deployer.status(name).isEmpty())) {
+            return false;
         }
+        deployer.fileChanged(file);
+        deployer.awaitSettled(bundles);
+        return true;
     }
 
     private List<BundleStatus> find(String name) {
@@ -276,10 +442,22 @@ record DeployerProcedures(
         if (!enabled && !call.booleanKwarg(FORCE)) {
             rejectLockout(name, call.caller().identity().authmethod());
         }
-        var changed = deployer.edit((repository, features) -> features.set(name, enabled));
-        applyFile(
-                FeatureSelection.FILE_NAME,
-                deployer.catalog().bundles(changed).stream().map(Feature.Entry::artifact).toList());
+        Set<String> changed =
+                deployer.edit(
+                        (repository, features) -> {
+                            var state = new Checkpoints.Features(features.text());
+                            return features.set(
+                                    name,
+                                    enabled,
+                                    names -> beforeChange(call, bundlesOf(names), state));
+                        });
+        // An interrupted rollout may have selected the feature without verifying it.
+        var affected = new TreeSet<>(changed);
+        affected.add(name);
+        applyFile(call, FeatureSelection.FILE_NAME, bundlesOf(affected));
+        if (enabled && isRollout(call)) {
+            requireActive(bundlesOf(affected));
+        }
         return Map.of(enabled ? "installed" : "uninstalled", List.copyOf(changed));
     }
 

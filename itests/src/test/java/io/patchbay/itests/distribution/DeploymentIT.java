@@ -232,7 +232,7 @@ class DeploymentIT {
         Path file = router.etc(name + ".cfg");
         install(withSettings("1"));
         Files.writeString(file, "bogus = 1\n");
-        eventually().until(() -> router.get("/metrics").body().contains(name + ".cfg"));
+        eventually().until(() -> router.problems("config_rejected").containsKey(name + ".cfg"));
 
         write(name, withSettings("2"));
 
@@ -466,7 +466,13 @@ class DeploymentIT {
     }
 
     @Test
-    @Exercises({"bondy.bundle.install", "bondy.bundle.rollback", "bondy.bundle.remove"})
+    @Exercises({
+        "bondy.bundle.install",
+        "bondy.bundle.rollback",
+        "bondy.bundle.remove",
+        "bondy.bundle.checkpoint.create",
+        "bondy.bundle.checkpoint.restore"
+    })
     void deploysThroughApiOnlyIfEnabledAndPermitted() throws Exception {
         assertThat(admin.call("bondy.bundle.install", (Object) jar("1", "work")).args().toString())
                 .contains("is disabled");
@@ -481,6 +487,7 @@ class DeploymentIT {
         assertRejected(
                 admin, NOT_AUTHORIZED, "", "bondy.bundle.install", (Object) jar("1", "work"));
         assertRejected(admin, NOT_AUTHORIZED, "", "bondy.bundle.rollback", name);
+        assertRejected(admin, NOT_AUTHORIZED, "", "bondy.bundle.checkpoint.create");
         admin.result(
                 "bondy.grant.create",
                 Map.of(
@@ -508,6 +515,9 @@ class DeploymentIT {
         router.undeploy(name + "-1.0.0");
         eventually().until(() -> !states().contains("1.0.0 superseded"));
         admin.result("bondy.bundle.rollback", name);
+        admin.result("bondy.bundle.rollback", name); // must not roll forward
+        Object unused = Caller.dict(admin.result("bondy.bundle.checkpoint.create")).get("id");
+        admin.result("bondy.bundle.checkpoint.restore", unused);
         assertThat(runningVersions()).containsExactly("1.0.0");
 
         admin.result("bondy.bundle.remove", name);
@@ -520,7 +530,9 @@ class DeploymentIT {
         "bondy.feature.list",
         "bondy.feature.install",
         "bondy.feature.uninstall",
-        "bondy.cluster.bundle.list"
+        "bondy.cluster.bundle.list",
+        "bondy.feature.checkpoint.create",
+        "bondy.feature.checkpoint.restore"
     })
     void changesFeaturesAndShowsNodesThatDiffer(@TempDir Path other) throws Exception {
         try (ManagedRouter peer = ManagedRouter.start(other, "PATCHBAY_NODE_NAME", "n2");
@@ -559,10 +571,76 @@ class DeploymentIT {
                                                         "io.patchbay.gateway.rest",
                                                         "io.patchbay.serializer.ubjson"));
 
+                Cli cli = Cli.of(peer.process().base());
+                assertThat(cli.expect(1, "bundle diff").out()).contains("ubjson");
                 third.process().withFeature("gateway", false).withFeature("ubjson", true);
 
                 eventually().until(() -> differences(restarted).isEmpty());
+                rollOutBundle(cli, peer.process(), third.process());
+                Object checkpoint = restarted.result("bondy.feature.checkpoint.create");
+                assertThat(
+                                restarted.result(
+                                        "bondy.feature.checkpoint.restore",
+                                        Caller.dict(checkpoint).get("id")))
+                        .isEqualTo(Map.of());
+                undoFeatureThatFailsOnSecondNode(cli, peer.process(), third.process());
             }
+        }
+    }
+
+    private void rollOutBundle(Cli cli, RouterProcess first, RouterProcess second)
+            throws Exception {
+        Path upload = folder.resolve("upload.jar");
+        for (RouterProcess node : List.of(first, second)) {
+            Files.writeString(node.etc(CONFIG), "api.enabled = true\n");
+            Files.write(node.deployed(name), jar("1", "work"));
+            node.awaitLog("Installed bundle " + name);
+            node.awaitLog(CONFIG);
+        }
+        Files.write(upload, jar("2", "work"));
+        assertThat(cli.run("bundle install --cluster " + upload)).contains("n2, n3");
+
+        Files.write(upload, jar("3", "throw-on-n3"));
+        assertThat(cli.expect(1, "bundle install --cluster " + upload).err())
+                .containsSubsequence("n2: done", "n2: restored", "on node n3", "scripted failure");
+        assertRuns("2.0.0", first, second);
+
+        cli.run("bundle rollback " + name);
+        assertThat(cli.run("bundle rollback --cluster " + name)).contains("Completed on n3.");
+        assertRuns("1.0.0", first, second);
+    }
+
+    private void assertRuns(String version, RouterProcess... nodes) throws Exception {
+        for (RouterProcess node : nodes) {
+            assertThat(node.get("/metrics").body()).contains(name + ":" + version);
+            assertThat(node.deployed(name + "-3.0.0")).doesNotExist();
+        }
+    }
+
+    private static void undoFeatureThatFailsOnSecondNode(
+            Cli cli, RouterProcess first, RouterProcess second) throws IOException {
+        String before = Files.readString(first.etc("features.properties"));
+        Files.writeString(second.etc("features.properties"), "bogus = true\n");
+
+        assertThat(cli.expect(1, "feature install --cluster gateway").err())
+                .containsSubsequence("n2: done", "n2: restored", "on node n3", "bogus");
+        assertThat(first.etc("features.properties")).hasContent(before);
+    }
+
+    @Test
+    void followsSymbolicLinksOfConfigMapVolume() throws IOException {
+        Path deploy = router.base().resolve("deploy");
+        for (String version : List.of("1.0.0", "2.0.0")) {
+            Path directory = Files.createDirectory(deploy.resolve(".." + version));
+            Files.write(directory.resolve("plugin.jar"), jar(version, "work"));
+            Files.move(
+                    Files.createSymbolicLink(deploy.resolve("..next"), directory),
+                    deploy.resolve("..data"),
+                    StandardCopyOption.ATOMIC_MOVE);
+            if (!Files.exists(router.deployed(name))) {
+                Files.createSymbolicLink(router.deployed(name), Path.of("..data/plugin.jar"));
+            }
+            awaitRunning(version);
         }
     }
 

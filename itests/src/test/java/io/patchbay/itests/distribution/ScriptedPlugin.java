@@ -33,6 +33,9 @@ public final class ScriptedPlugin implements BundleActivator, MetricSource {
         name = context.getBundle().getSymbolicName();
         version = context.getBundle().getVersion().toString();
         behavior = context.getBundle().getHeaders().get("Behavior");
+        if (behavior.equals("throw-on-" + System.getenv("PATCHBAY_NODE_NAME"))) {
+            behavior = "throw-in-start";
+        }
         context.registerService(MetricSource.class, this, null);
         if (behavior.equals("authorize")) {
             Authorizer authorizer =

@@ -51,6 +51,10 @@ final class AdminRequest {
                             "Set a field to a JSON value or a string. Dots in KEY separate nested fields.")
                     .repeatable();
     static final Option YES = Option.flag("-y --yes", "Do not ask for confirmation on a terminal.");
+    private static final Option CLUSTER =
+            Option.flag(
+                    "--cluster",
+                    "Change all nodes, one at a time, and undo the changes if one fails.");
     private static final Option WATCH =
             Option.flag("-w --watch", "Print the list again whenever it changes.");
     private static final Option LIMIT =
@@ -70,6 +74,8 @@ final class AdminRequest {
     private @Nullable String nextSteps;
     private @Nullable Exchange exchange;
     private @Nullable Renderer renderer;
+    private Rollout.@Nullable Kind rollout;
+    private @Nullable Option upload;
 
     /** The state of one execution. */
     record Call(
@@ -170,6 +176,18 @@ final class AdminRequest {
     /** Adds {@code --node} to a request that by default concerns all nodes. */
     AdminRequest onAllNodes() {
         return query("node", Nodes.ALL);
+    }
+
+    /** Adds {@code --node} and {@code --cluster} to a request that changes one node. */
+    AdminRequest rollsOut(Rollout.Kind kind) {
+        rollout = kind;
+        return onNode().options(CLUSTER);
+    }
+
+    /** Sends the jar that a parameter names as the body. */
+    AdminRequest uploads(Option file) {
+        upload = file;
+        return options(file);
     }
 
     /** Passes an option as a query parameter. */
@@ -337,7 +355,14 @@ final class AdminRequest {
         Map<String, String> values = placeholderValues(invocation, connection);
         Call call = prepare(invocation, connection);
         if (question != null && !invocation.has(YES)) {
-            invocation.terminal().confirm(fill(question, values::get));
+            String text = fill(question, values::get);
+            invocation
+                    .terminal()
+                    .confirm(invocation.has(CLUSTER) ? text.replace("?", " on all nodes?") : text);
+        }
+        if (rollout != null && invocation.has(CLUSTER)) {
+            rollOut(call, rollout, values.getOrDefault("bundle", ""));
+            return;
         }
         Object result;
         try {
@@ -367,6 +392,23 @@ final class AdminRequest {
                             fill(
                                     message,
                                     key -> values.getOrDefault(key, Values.text(result, key))));
+        }
+    }
+
+    private void rollOut(Call call, Rollout.Kind kind, String bundle) throws IOException {
+        if (call.invocation.has(Nodes.ONE)) {
+            throw CommandException.usage("--cluster and --node cannot be combined");
+        }
+        Terminal terminal = call.invocation.terminal();
+        Map<String, @Nullable Object> results =
+                new Rollout(call.client::send, kind, terminal::info)
+                        .run(bundle, method, call.path, call.body);
+        if (call.invocation.has(Option.JSON)) {
+            terminal.println(Json.indented(results));
+        } else if (results.isEmpty()) {
+            terminal.println("All nodes already have this change.");
+        } else {
+            terminal.println("Completed on " + String.join(", ", results.keySet()) + ".");
         }
     }
 
@@ -418,6 +460,10 @@ final class AdminRequest {
             invocation
                     .find(parameter.getValue())
                     .ifPresent(value -> appendQuery(target, parameter.getKey(), value));
+        }
+        if (upload != null) {
+            byte[] jar = invocation.terminal().read(invocation.get(upload));
+            return new Call(invocation, connection, client, target.toString(), jar);
         }
         Map<String, @Nullable Object> body =
                 invocation.has(FILE) && !bodyEditors.isEmpty()

@@ -8,6 +8,7 @@ import static io.patchbay.cli.admin.AdminRequest.put;
 
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Values;
@@ -154,7 +155,7 @@ public final class NodeCommands {
                 (invocation, result) -> states.print(invocation, Values.array(result));
         return group(
                 "bundle",
-                "Inspect and deploy the bundles of a node.",
+                "Inspect and deploy bundles.",
                 get(
                                 "list",
                                 "/bundles",
@@ -172,43 +173,56 @@ public final class NodeCommands {
                 post("install", "/bundles", "Install or update a bundle.")
                         .example("target/my-broker.jar")
                         .details(DEPLOYMENT_NOTE)
-                        .options(JAR)
-                        .exchange(NodeCommands::sendJar)
+                        .uploads(JAR)
+                        .rollsOut(Rollout.Kind.INSTALL)
                         .renderer(renderer),
                 post("rollback", BUNDLE + "/rollback", "Restore the previous version of a bundle.")
+                        .rollsOut(Rollout.Kind.ROLLBACK)
                         .example("com.example.mybroker")
                         .details(DEPLOYMENT_NOTE)
                         .renderer(renderer),
                 delete("delete", BUNDLE, "Delete the deployed jars of a bundle.")
+                        .rollsOut(Rollout.Kind.DELETE)
                         .example("com.example.mybroker")
                         .details(DEPLOYMENT_NOTE)
                         .confirm("Remove bundle {bundle}?")
                         .done("Removed bundle {bundle}."),
                 get("diff", "/cluster/bundles", "List the bundles that differ between the nodes.")
-                        .exchange(call -> Values.get(call.send("GET"), "differences"))
+                        .details("Fails if there are any, or if a node is unreachable.")
+                        .exchange(NodeCommands::differences)
                         .columns("name", "nodes"));
     }
 
-    private static @Nullable Object sendJar(AdminRequest.Call call) throws IOException {
-        byte[] jar = call.invocation().terminal().read(call.invocation().get(JAR));
-        return call.client().send("POST", call.path(), jar);
+    private static @Nullable Object differences(AdminRequest.Call call) throws IOException {
+        Object comparison = call.send("GET");
+        String unanswered = Values.text(comparison, "unanswered_nodes");
+        if (!unanswered.isEmpty()) {
+            call.invocation().reportUnanswered(unanswered);
+        }
+        Object differences = Values.get(comparison, "differences");
+        if (!Values.array(differences).isEmpty()) {
+            call.invocation().setExitCode(ExitCode.FAILURE.value());
+        }
+        return differences;
     }
 
     public static Command feature() {
         return group(
                 "feature",
-                "Install and uninstall the features of a node.",
+                "Install and uninstall features.",
                 get("list", "/features", "List the features.")
                         .onAllNodes()
                         .exchange(call -> Nodes.grouped(call, "name", "installed"))
                         .columns("name", "installed", "node", "description"),
                 put("install", "/features/{feature}", "Install a feature and its dependencies.")
+                        .rollsOut(Rollout.Kind.FEATURE)
                         .example("mqtt")
                         .renderer(featureChanges("installed")),
                 delete(
                                 "uninstall",
                                 "/features/{feature}",
                                 "Uninstall a feature and its dependents.")
+                        .rollsOut(Rollout.Kind.FEATURE)
                         .example("mqtt")
                         .query(
                                 "force",

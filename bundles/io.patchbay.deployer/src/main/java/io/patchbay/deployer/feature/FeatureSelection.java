@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -114,11 +115,13 @@ public final class FeatureSelection {
      * Enables a feature and its disabled dependencies, or disables a feature. Other lines of the
      * file are preserved.
      *
+     * @param beforeWrite receives the result, and may throw to refuse the change
      * @return the features that the change installs or uninstalls
      * @throws ConfigException if the result would be invalid or a restart would discard it; the
      *     file is then unchanged
      */
-    public Set<String> set(String feature, boolean enabled) throws IOException {
+    public Set<String> set(String feature, boolean enabled, Consumer<Set<String>> beforeWrite)
+            throws IOException {
         if (Boolean.getBoolean(CONTAINER_PROPERTY)) {
             throw new ConfigException(
                     "a restart of the container would discard this change; add '%s' to PATCHBAY_FEATURES, or to 'features' of the Helm chart"
@@ -134,10 +137,21 @@ public final class FeatureSelection {
         }
         Set<String> before = read();
         Set<String> after = select(values);
-        PrivateFiles.writeAtomically(file, (String.join("\n", lines) + "\n").getBytes(UTF_8));
+
         var changed = new TreeSet<>(enabled ? after : before);
         changed.removeAll(enabled ? before : after);
+        beforeWrite.accept(changed);
+        setText(String.join("\n", lines) + "\n");
         return changed;
+    }
+
+    /** Returns the content of the file, or an empty string if it does not exist. */
+    public String text() throws IOException {
+        return Files.exists(file) ? Files.readString(file) : "";
+    }
+
+    public void setText(String text) throws IOException {
+        PrivateFiles.writeAtomically(file, text.getBytes(UTF_8));
     }
 
     /**

@@ -13,6 +13,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -45,6 +47,19 @@ public final class BundleRepository {
     /** A file in {@code deploy/}. If {@code jar} is null, {@code error} gives the reason. */
     private record DeployedFile(
             String stamp, @Nullable BundleJar jar, String error, @Nullable BundleJar lastGood) {}
+
+    /**
+     * The deployed jars of a bundle at one time. Their copies must be passed to {@link #save} for
+     * as long as they may be restored.
+     *
+     * @param usable the jars that were not rejected, including stand-ins
+     * @param rejected the other jars, which are not brought back if they have been deleted
+     */
+    public record Snapshot(
+            String name,
+            List<BundleJar> usable,
+            List<BundleJar> rejected,
+            @Nullable BundleJar previous) {}
 
     private final Function<String, Optional<Path>> release;
     private final Map<String, Optional<BundleJar>> releaseJars = new HashMap<>();
@@ -388,27 +403,34 @@ public final class BundleRepository {
         if (replaced != null && !replaced.hasContentOf(jar) && !isUnverified(replaced)) {
             state.previous.put(jar.name(), replaced.checksum());
         }
-        DeployedFile file = files.get(jar.file());
-        if (file != null
-                && !jar.checksum().equals(state.lastGood.put(jar.file(), jar.checksum()))) {
+        setLastGood(jar.file(), jar);
+    }
+
+    private void setLastGood(String name, BundleJar jar) {
+        DeployedFile file = files.get(name);
+        if (file != null && !jar.checksum().equals(state.lastGood.put(name, jar.checksum()))) {
             files.put(
-                    jar.file(),
-                    new DeployedFile(file.stamp(), file.jar(), file.error(), lastGood(jar.file())));
+                    name, new DeployedFile(file.stamp(), file.jar(), file.error(), lastGood(name)));
         }
     }
 
     /**
      * Validates a jar and writes it to {@code deploy/<name>-<version>.jar}. Like the other changes
      * to that directory, it takes effect with the next {@link #scan}.
+     *
+     * @param beforeWrite receives the symbolic name, and may throw to refuse the jar
      */
-    public BundleJar add(byte[] content) throws IOException, InvalidBundleException {
+    public BundleJar add(byte[] content, Consumer<String> beforeWrite)
+            throws IOException, InvalidBundleException {
         Path upload = copies.resolve("upload.tmp");
         // The jar is kept in deploy/, among the copies and in the cache of the framework.
         Disk.requireRoom(upload, 3L * content.length);
         PrivateFiles.writeAtomically(upload, content);
         try {
             BundleJar.verify(upload);
-            return write(BundleJar.read(upload, "", 0));
+            BundleJar jar = BundleJar.read(upload, "", 0);
+            beforeWrite.accept(jar.name());
+            return write(jar);
         } finally {
             Files.delete(upload);
         }
@@ -444,18 +466,87 @@ public final class BundleRepository {
      * @return the previous version, or empty if there is none that could take precedence
      */
     public Optional<BundleJar> rollBack(String name) throws IOException {
-        List<BundleJar> jars = jars().stream().filter(jar -> jar.name().equals(name)).toList();
-        BundleJar previous = previous(name, jars);
-        if (previous == null || isSupersededByFeature(previous, jars)) {
+        List<BundleJar> jars = jarsOf(name);
+        BundleJar previous = rollbackTarget(name).orElse(null);
+        if (previous == null) {
             return Optional.empty();
         }
         BundleJar restored = jars.contains(previous) ? previous : write(previous);
+        clearRejection(restored);
         for (BundleJar jar : jars) {
             if (couldSupersede(jar, restored)) {
                 Files.deleteIfExists(deploy.resolve(jar.file()));
             }
         }
         return Optional.of(restored);
+    }
+
+    /** Returns the jar that {@link #rollBack} would restore. */
+    public Optional<BundleJar> rollbackTarget(String name) {
+        List<BundleJar> jars = jarsOf(name);
+        return Optional.ofNullable(previous(name, jars))
+                .filter(previous -> !isSupersededByFeature(previous, jars));
+    }
+
+    private List<BundleJar> jarsOf(String name) {
+        return jars().stream().filter(jar -> jar.name().equals(name)).toList();
+    }
+
+    private void clearRejection(BundleJar jar) {
+        rejections.remove(jar.id());
+        state.quarantined.remove(jar.id());
+    }
+
+    /** Returns whether {@link #remove} would find a file. */
+    public boolean isDeployed(String name) {
+        return invalidFiles().containsKey(name)
+                || jarsOf(name).stream().anyMatch(jar -> !jar.isShipped());
+    }
+
+    public boolean isWritable() {
+        return Files.isWritable(deploy) || Files.notExists(deploy);
+    }
+
+    /**
+     * Lets a running jar, whose file was deleted, stand in for the one that failed to replace it.
+     */
+    public void keepRunning(BundleJar running, BundleJar failed) {
+        if (!running.isShipped()) {
+            setLastGood(failed.file(), running);
+        }
+    }
+
+    public Snapshot snapshot(String name) {
+        List<BundleJar> deployed = jarsOf(name).stream().filter(jar -> !jar.isShipped()).toList();
+        return new Snapshot(
+                name,
+                deployed.stream().filter(jar -> rejection(jar).isEmpty()).toList(),
+                deployed.stream().filter(jar -> rejection(jar).isPresent()).toList(),
+                previous(name, jarsOf(name)));
+    }
+
+    /** Reverts the changes to the files and the rollback target of a bundle since a snapshot. */
+    public void restore(Snapshot snapshot) throws IOException {
+        List<BundleJar> current = jarsOf(snapshot.name());
+        var kept = new HashSet<String>();
+        snapshot.rejected().stream().filter(current::contains).forEach(jar -> kept.add(jar.file()));
+        for (BundleJar jar : snapshot.usable()) {
+            clearRejection(jar);
+            if (kept.add(jar.file()) && !current.contains(jar)) {
+                Path file = deploy.resolve(jar.file());
+                copy(jar.path(), file);
+                // The time decides between equal versions.
+                Files.setLastModifiedTime(file, FileTime.fromMillis(jar.modified()));
+            }
+        }
+        for (BundleJar jar : current) {
+            if (!jar.isShipped() && !kept.contains(jar.file())) {
+                Files.deleteIfExists(deploy.resolve(jar.file()));
+            }
+        }
+        BundleJar previous = snapshot.previous();
+        state.previous.compute(
+                snapshot.name(), (name, checksum) -> previous == null ? null : previous.checksum());
     }
 
     /** The jar of a feature cannot be deleted, so an older version could never run beside it. */

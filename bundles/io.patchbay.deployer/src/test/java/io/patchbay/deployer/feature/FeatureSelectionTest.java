@@ -66,9 +66,10 @@ class FeatureSelectionTest {
     void editsOnlyTheAffectedLines() throws IOException {
         FeatureSelection selection = selection("# A comment;#kafka = false;bridge=false");
 
-        assertThat(selection.set("kafka", true)).containsExactly("bridge", "kafka", "webhook");
-        assertThat(selection.set("webhook", false)).containsExactly("webhook");
-        assertThatThrownBy(() -> selection.set("bridge", false))
+        assertThat(selection.set("kafka", true, changed -> {}))
+                .containsExactly("bridge", "kafka", "webhook");
+        assertThat(selection.set("webhook", false, changed -> {})).containsExactly("webhook");
+        assertThatThrownBy(() -> selection.set("bridge", false, changed -> {}))
                 .isInstanceOf(ConfigException.class);
 
         assertThat(Files.readAllLines(home.resolve("etc/features.properties")))
@@ -125,7 +126,7 @@ class FeatureSelectionTest {
         FeatureSelection selection = selection("");
         System.setProperty(FeatureSelection.CONTAINER_PROPERTY, "true");
         try {
-            assertThatThrownBy(() -> selection.set("webhook", false))
+            assertThatThrownBy(() -> selection.set("webhook", false, changed -> {}))
                     .hasMessageContaining("add '-webhook' to PATCHBAY_FEATURES");
         } finally {
             System.clearProperty(FeatureSelection.CONTAINER_PROPERTY);

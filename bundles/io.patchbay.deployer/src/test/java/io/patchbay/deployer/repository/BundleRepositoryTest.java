@@ -244,9 +244,9 @@ class BundleRepositoryTest {
 
     @Test
     void addsOnlyValidJarsAndRemovesAllJarsOfBundle() throws Exception {
-        assertThatThrownBy(() -> repository.add(GARBAGE))
+        assertThatThrownBy(() -> repository.add(GARBAGE, name -> {}))
                 .isInstanceOf(InvalidBundleException.class);
-        repository.add(jar("1"));
+        repository.add(jar("1"), name -> {});
         deploy("a.jar", jar("2"));
         assertThat(deployedFiles()).containsExactlyInAnyOrder(NAME + "-1.0.0.jar", "a.jar");
 
@@ -261,7 +261,8 @@ class BundleRepositoryTest {
         deploy("a.jar", jar("2"));
         assertThat(repository.canFallBackTo(running)).isTrue();
 
-        Files.move(base.resolve("deploy/a.jar"), base.resolve("deploy/b.jar"));
+        deploy("b.jar", jar("2"));
+        Files.delete(base.resolve("deploy/a.jar"));
         scan();
         assertThat(repository.canFallBackTo(running)).isFalse();
     }
@@ -330,5 +331,44 @@ class BundleRepositoryTest {
         restart();
         assertThat(repository.markNewConnectors()).isEmpty();
         assertThat(repository.rollBack(NAME).orElseThrow().version()).hasToString("1.0.0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"update", "rebuild", "rollback", "removal"})
+    void restoresFilesAndRollbackTargetAfterEachKindOfChange(String change) throws Exception {
+        run(NAME + "-2.0.0.jar", "1");
+        run(NAME + "-2.0.0.jar", "2");
+        BundleJar before = running;
+        BundleRepository.Snapshot snapshot = repository.snapshot(NAME);
+        switch (change) {
+            case "update" -> repository.add(jar("3"), name -> {});
+            case "rebuild" -> repository.add(jar("2"), name -> {});
+            case "rollback" -> repository.rollBack(NAME);
+            default -> repository.remove(NAME);
+        }
+        scan();
+        assertThat(selected()).isNotEqualTo(before);
+        repository.selected().values().forEach(jar -> repository.started(jar, before));
+        repository.save(List.of(before, snapshot.previous()));
+
+        repository.restore(snapshot);
+
+        scan();
+        assertThat(repository.jars()).containsExactly(before);
+        assertThat(repository.rollbackTarget(NAME).orElseThrow().version()).hasToString("1.0.0");
+    }
+
+    @Test
+    void keepsRunningVersionIfRollbackFails() throws Exception {
+        run("a.jar", "1");
+        run("b.jar", "2");
+        repository.rollBack(NAME);
+        scan();
+        BundleJar failed = selected();
+
+        repository.quarantine(failed, "it failed");
+        repository.keepRunning(running, failed);
+
+        assertSelected("2.0.0", "deploy/a.jar");
     }
 }

@@ -225,6 +225,7 @@ class ConsoleIT {
     void installsFeatureAndShowsWhyBundleWasRejected() throws IOException {
         user.visit("Features")
                 .click("Install mqtt")
+                .click("Install feature")
                 .await("driver.find('button', 'Uninstall mqtt')");
         user.visit("Bundles").sees("BridgeConnector:mqtt");
 

@@ -1,0 +1,159 @@
+package io.patchbay.cli.admin;
+
+import static io.patchbay.support.http.PercentEncoding.encode;
+
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.ExitCode;
+import io.patchbay.cli.command.Values;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Applies a change to one node after the other, and undoes it at the first failure. The nodes judge
+ * the change and keep what is needed to undo it. The console's {@code rollout.js} does the same.
+ */
+record Rollout(Client client, Kind kind, Consumer<String> progress) {
+
+    enum Kind {
+        INSTALL,
+        ROLLBACK,
+        DELETE,
+        FEATURE
+    }
+
+    /** See {@link AdminClient#send}. */
+    @FunctionalInterface
+    interface Client {
+        @Nullable Object send(String method, String path, @Nullable Object body) throws IOException;
+    }
+
+    /** The state of a bundle on one node. Checksums are empty if there is no such jar. */
+    private record Checkpoint(
+            String node, String id, String running, String previous, boolean isDeployed) {}
+
+    /**
+     * Sends a request to each node that needs it, and returns the results by node.
+     *
+     * @param bundle the bundle to roll back or delete, otherwise an empty string
+     * @throws CommandException with the node, the cause, and the nodes that were not restored
+     */
+    Map<String, @Nullable Object> run(
+            String bundle, String method, String path, @Nullable Object body) throws IOException {
+        List<Checkpoint> steps = select(bundle, prepare(bundle));
+        var results = new LinkedHashMap<String, @Nullable Object>();
+        for (int i = 0; i < steps.size(); i++) {
+            Checkpoint step = steps.get(i);
+            progress.accept("%s: changing (%d of %d)".formatted(step.node, i + 1, steps.size()));
+            try {
+                results.put(
+                        step.node,
+                        client.send(
+                                method,
+                                on(step.node, path) + "&checkpoint=" + encode(step.id),
+                                body));
+            } catch (CommandException e) {
+                progress.accept(step.node + ": failed");
+                // The failed node may have a rejected jar, or only its answer may have been lost.
+                throw failure(step.node, e, restore(steps.subList(0, i + 1).reversed()));
+            }
+            progress.accept(step.node + ": done");
+        }
+        return results;
+    }
+
+    private List<Checkpoint> prepare(String bundle) throws IOException {
+        Object cluster = client.send("GET", "/cluster/bundles", null);
+        var nodes = new TreeSet<String>();
+        for (String member : List.of("nodes", "unanswered_nodes")) {
+            Values.array(Values.get(cluster, member)).forEach(node -> nodes.add(Values.text(node)));
+        }
+        var checkpoints = new ArrayList<Checkpoint>();
+        String path = checkpointsPath() + (bundle.isEmpty() ? "" : "?bundle=" + encode(bundle));
+        for (String node : nodes) {
+            try {
+                Object state = client.send("POST", on(node, path), null);
+                checkpoints.add(
+                        new Checkpoint(
+                                node,
+                                Values.text(state, "id"),
+                                Values.text(state, "running"),
+                                Values.text(state, "previous"),
+                                Boolean.TRUE.equals(Values.get(state, "deployed"))));
+            } catch (CommandException e) {
+                throw failure(node, e, "No node was changed.");
+            }
+        }
+        return checkpoints;
+    }
+
+    /** Skips the nodes that an interrupted command has changed. Installations are idempotent. */
+    private List<Checkpoint> select(String bundle, List<Checkpoint> all) {
+        if (kind == Kind.ROLLBACK) {
+            String target = rollbackTarget(bundle, all);
+            return all.stream().filter(node -> !node.running.equals(target)).toList();
+        } else if (kind == Kind.DELETE) {
+            if (all.stream().noneMatch(Checkpoint::isDeployed)) {
+                throw new CommandException(
+                        ExitCode.NOT_FOUND, "no node has a jar of " + bundle + " in deploy/");
+            }
+            return all.stream().filter(Checkpoint::isDeployed).toList();
+        }
+        return all;
+    }
+
+    /** Returns the one previous version that every node either runs or can return to. */
+    private static String rollbackTarget(String bundle, List<Checkpoint> all) {
+        var targets = new TreeSet<>(all.stream().map(Checkpoint::previous).toList());
+        targets.remove("");
+        all.forEach(node -> targets.retainAll(List.of(node.running, node.previous)));
+        if (targets.size() != 1) {
+            throw new CommandException(
+                    ExitCode.FAILURE,
+                    "the nodes have no common previous version of " + bundle,
+                    "No node was changed. See 'patchbay bundle list'.");
+        }
+        return targets.first();
+    }
+
+    private String restore(List<Checkpoint> changed) throws IOException {
+        var failures = new ArrayList<String>();
+        for (Checkpoint step : changed) {
+            try {
+                client.send(
+                        "POST",
+                        on(step.node, checkpointsPath() + "/" + encode(step.id) + "/restore"),
+                        null);
+                progress.accept(step.node + ": restored");
+            } catch (CommandException e) {
+                failures.add("Failed to restore node " + step.node + ": " + e.getMessage());
+            }
+        }
+        return failures.isEmpty()
+                ? "All changes were undone."
+                : String.join("\n", failures)
+                        + "\nThe nodes may differ; see 'patchbay bundle diff'.";
+    }
+
+    private String checkpointsPath() {
+        return kind == Kind.FEATURE ? "/feature_checkpoints" : "/bundle_checkpoints";
+    }
+
+    private static String on(String node, String path) {
+        return path + (path.contains("?") ? "&" : "?") + "node=" + encode(node);
+    }
+
+    private static CommandException failure(String node, CommandException cause, String outcome) {
+        return new CommandException(
+                cause.exitCode(),
+                "the rollout failed on node " + node + ": " + cause.getMessage(),
+                outcome);
+    }
+}
