@@ -71,6 +71,9 @@ final class LogFetcher {
 
         /** Whether the peer does not answer in time, or cannot access its copy. */
         boolean isUnavailable;
+
+        /** Whether the last response was discarded, because the realm has used its disk share. */
+        boolean lacksRoom;
     }
 
     LogFetcher(LogStorage storage, LogContext context) {
@@ -114,6 +117,20 @@ final class LogFetcher {
         boolean hasMoreHoles =
                 source.fetch.holes().size() == MAX_HOLES_PER_FETCH && records.bytes() > 0;
         source.fetch = null;
+        source.lacksRoom =
+                !records.chunks().stream()
+                                .allMatch(
+                                        chunk ->
+                                                chunk.records().isEmpty()
+                                                        || storage.isRepair(chunk))
+                        && !storage.own().hasRoom();
+        if (source.lacksRoom) {
+            storage.append(records.chunks().stream().filter(storage::isRepair).toList());
+            source.remainingBytes = 0; // one realm at its limit must not make the node unready
+            hasSeenBacklog = true;
+            setUnavailable(source);
+            return;
+        }
         source.remainingBytes = records.remainingBytes();
         long changes = storage.changes();
         storage.append(records.chunks());
@@ -147,7 +164,9 @@ final class LogFetcher {
         }
         sources.forEach(
                 (peer, source) -> {
-                    if (source.fetch == null) {
+                    if (source.fetch == null
+                            && (!source.lacksRoom
+                                    || now - source.fetchedAtNanos >= COMPARE_INTERVAL_NANOS)) {
                         fetch(peer, source, now);
                     }
                 });

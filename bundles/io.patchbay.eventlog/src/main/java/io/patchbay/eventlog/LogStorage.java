@@ -344,6 +344,12 @@ final class LogStorage implements AutoCloseable {
         }
     }
 
+    /** Returns whether a chunk begins in a hole of this copy. */
+    boolean isRepair(Chunk chunk) {
+        LogStream stream = streamsOf(chunk.stream().origin()).get(chunk.stream().epoch());
+        return stream != null && stream.holeAt(chunk.offset()) != null;
+    }
+
     private LogStream findOrAdd(StreamId id) throws IOException {
         LogStream stream = streamsOf(id.origin()).get(id.epoch());
         if (stream == null) {

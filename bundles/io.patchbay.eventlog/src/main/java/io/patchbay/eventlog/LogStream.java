@@ -264,6 +264,10 @@ final class LogStream implements AutoCloseable {
         }
     }
 
+    boolean hasRoom() {
+        return journal.hasRoom();
+    }
+
     List<Range> holes() {
         return journal.holes();
     }
@@ -354,6 +358,9 @@ final class LogStream implements AutoCloseable {
 
     /** Verifies about that many bytes again, and returns how many; 0 at the end of a pass. */
     long scrub(long bytes) throws IOException {
+        if (scrubbedEnd == 0 && !isEmpty()) {
+            journal.verifyMark();
+        }
         long from = Math.max(start, scrubbedEnd);
         long reached = from < end() ? verify(from, bytes, entry -> {}) : from;
         scrubbedEnd = reached < end() ? reached : Long.MAX_VALUE;
