@@ -5,6 +5,7 @@ import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -354,10 +356,22 @@ final class EventLog {
     }
 
     Lag lagOf(Position position) {
+        return lagOf(position, TopicKeys.ANY);
+    }
+
+    /** Returns the lag from the first event on that may be for the subscription. */
+    Lag lagOf(DurableSubscription subscription) {
+        MatchPolicy match = MatchPolicy.valueOf(subscription.match().toUpperCase(Locale.ROOT));
+        return lagOf(
+                Position.parse(subscription.position()),
+                storage.keys().ofPattern(match, Uri.of(subscription.topic())));
+    }
+
+    private Lag lagOf(Position position, int topicKey) {
         if (isFailed()) {
             return Lag.UNKNOWN;
         }
-        try (var cursor = new LogCursor(storage, context.nodes(), position, TopicKeys.ANY, 0)) {
+        try (var cursor = new LogCursor(storage, context.nodes(), position, topicKey, 0)) {
             boolean hasGap = cursor.isAtGap();
             cursor.skipGaps(true);
             LogEntry oldest = cursor.peek();

@@ -688,7 +688,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         Position position = Position.parse(subscription.position());
         EventLog log = logsByKey.get(position.log());
         return new SubscriptionStatus(
-                id, subscription, log == null ? new EventLog.Lag(0, 0, true) : log.lagOf(position));
+                id,
+                subscription,
+                log == null ? new EventLog.Lag(0, 0, true) : log.lagOf(subscription));
     }
 
     /** Deletes a subscription by its ID. The result tells whether it existed. */

@@ -53,7 +53,8 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                             "position")
                     .required(INTEGER.describedAs("Epoch milliseconds"), "last_used")
                     .required(
-                            INTEGER.describedAs("Events of the rule's log after the position"),
+                            INTEGER.describedAs(
+                                    "Events of the rule's log from the next one that is due"),
                             "lag_events")
                     .required(INTEGER.describedAs("Age of the oldest of them"), "lag_ms")
                     .required(BOOLEAN, "has_gap");
@@ -77,6 +78,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                                 Parameter.keyword(
                                         "match", Schema.enumOf("exact", "prefix", "wildcard")))
                         .route("DELETE /realms/{realm}/history/{uri}", 204)
+                        .replicated()
                         .runs(this::purge),
                 inRealm(
                                 "history.subscription.list",

@@ -242,9 +242,8 @@ final class QueueLeader {
         if (files.journal().isEndUncertain()
                 && !awaitedFollower.isEmpty()
                 && !isAwaitingFollower()) {
-            files
-                    .regenerateId(); // the absent follower may have records at positions that are
-                                     // used again
+            files.regenerateId(); // the absent follower may have records at positions that are
+            // used again
         }
         if (journalId != files.id()) {
             journalId = files.id();

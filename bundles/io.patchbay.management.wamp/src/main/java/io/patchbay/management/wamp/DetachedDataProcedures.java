@@ -8,6 +8,7 @@ import static io.patchbay.api.management.Schema.STRING;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.management.NodeAggregator;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.support.journal.DataCatalog;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 public final class DetachedDataProcedures implements ManagementProcedures {
     private static final Schema DATA =
             Schema.object("DetachedData")
-                    .required(STRING, "id", "realm", "owner")
+                    .required(STRING, "node", "id", "realm", "owner")
                     .required(STRING.list(), "kinds")
                     .required(INTEGER, "bytes")
                     .required(INTEGER.describedAs("Epoch milliseconds"), "deadline")
@@ -36,17 +37,17 @@ public final class DetachedDataProcedures implements ManagementProcedures {
     @Override
     public Collection<ManagementProcedure> procedures() {
         return List.of(
-                onMaster(
-                                "detached.list",
-                                "List the logs and queues of this node that have no owner")
+                onMaster("detached.list", "List the logs and queues that have no owner")
                         .returns(DATA.list())
                         .route("GET /detached_data")
+                        .onEveryNode(NodeAggregator.ROWS)
                         .answers(call -> list()),
                 onMaster(
                                 "detached.purge",
                                 "Delete detached data on all nodes",
                                 Parameter.required("id", STRING))
                         .route("DELETE /detached_data/{id}", 204)
+                        .onEveryNode(NodeAggregator.FIRST)
                         .runs(call -> purge(call.stringArg("id"))));
     }
 
