@@ -56,9 +56,10 @@ final class Checkpoints {
     }
 
     private static boolean overlap(State a, State b) {
-        return a instanceof Jars first && b instanceof Jars second
-                ? first.snapshot().name().equals(second.snapshot().name())
-                : a instanceof Features && b instanceof Features;
+        if (a instanceof Jars first && b instanceof Jars second) {
+            return first.snapshot().name().equals(second.snapshot().name());
+        }
+        return a instanceof Features && b instanceof Features;
     }
 
     /**

@@ -272,9 +272,7 @@ public final class NodeCommands {
         return group(
                 "detached",
                 "Manage the logs and queues whose rule, mapping or realm is missing.",
-                get("list", "/detached_data", "List the detached data of the node.")
-                        .example("--watch")
-                        .columns(
+                get("list", "/detached_data", "List the detached data of all nodes.").example("--watch").onAllNodes().columns("node",
                                 "id",
                                 "kinds",
                                 "realm",
