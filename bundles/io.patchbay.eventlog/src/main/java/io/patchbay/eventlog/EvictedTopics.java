@@ -102,7 +102,7 @@ final class EvictedTopics implements IndexMemory.Index, AutoCloseable {
 
     private int slotOf(int key) {
         int mask = keys.length - 1;
-        int slot = (int) (key * multiplier >>> Integer.SIZE) & mask;
+        int slot = (int) ((key * multiplier) >>> Integer.SIZE) & mask;
         while (keys[slot] != key && keys[slot] != TopicKeys.ANY) {
             slot = (slot + 1) & mask;
         }

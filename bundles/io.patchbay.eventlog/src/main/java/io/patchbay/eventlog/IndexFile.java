@@ -49,7 +49,7 @@ record IndexFile(Path path, int pages) {
         try (var file = FileChannel.open(path, StandardOpenOption.READ)) {
             int low = 0;
             int high = pages - 1;
-            int number = (int) ((value >>> 32) * pages >>> 31); // entries begin with a hash
+            int number = (int) (((value >>> 32) * pages) >>> 31); // entries begin with a hash
             for (int probes = 0; ; probes++) {
                 LongBuffer page = read(file, number);
                 if (page.get(PAGE_ENTRIES - 1) < value) {
