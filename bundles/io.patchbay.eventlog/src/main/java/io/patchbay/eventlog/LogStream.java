@@ -401,6 +401,7 @@ final class LogStream implements AutoCloseable {
     }
 
     private void setMarker(String name) throws IOException {
+        journal.restoreDirectory();
         Files.write(directory.resolve(name), new byte[0]);
         deleteMarkersExcept(directory, name);
     }

@@ -241,8 +241,16 @@ public final class Journal implements AutoCloseable {
         if (!isUnwritable && mark.read() == null) {
             DamageReports.report(
                     owner, folder.resolve("committed"), 0, "the commit mark is corrupt or missing");
-            Files.createDirectories(folder);
+            restoreDirectory();
             mark.create(new Range(start, end));
+        }
+    }
+
+    /** Creates the directory again if it was deleted while the journal is open. Blocks. */
+    public void restoreDirectory() throws IOException {
+        if (!isUnwritable && Files.notExists(folder)) {
+            PrivateFiles.createDirectories(folder);
+            PrivateFiles.syncDirectory(folder.toAbsolutePath().resolveSibling(""));
         }
     }
 
@@ -317,6 +325,7 @@ public final class Journal implements AutoCloseable {
 
     private void overwrite(Map.Entry<Long, Path> segment, List<JournalRecord> records)
             throws IOException {
+        restoreDirectory();
         var encoded = new ByteSink();
         Disk.Lease operation = disk.beginOperation();
         try (operation;
@@ -360,6 +369,7 @@ public final class Journal implements AutoCloseable {
 
     private FileChannel createSegment(long position) throws IOException {
         Path file = folder.resolve(String.format("%016x", position) + SUFFIX);
+        restoreDirectory();
         FileChannel created = FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
         PrivateFiles.syncDirectory(folder);
         segments.put(position, file);
@@ -420,7 +430,7 @@ public final class Journal implements AutoCloseable {
                 writeMark(true);
                 hasSkippedAhead = false;
             }
-            if (needsNewSegment(isSynced)) {
+            if (needsNewSegment()) {
                 startSegment();
             }
             write(activeSegment, batch, end - activeSegmentStart);
@@ -437,11 +447,11 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** A deleted file still accepts writes. Next to a sync, looking for it costs little. */
-    private boolean needsNewSegment(boolean isSynced) {
+    /** A deleted file still accepts writes, which nobody could read or copy. */
+    private boolean needsNewSegment() {
         return end - activeSegmentStart >= Math.min(segmentBytes, disk.budget().maxSegmentBytes())
                 || isActiveSegmentDamaged
-                || (isSynced && !Files.exists(segments.lastEntry().getValue()));
+                || !Files.exists(segments.lastEntry().getValue());
     }
 
     /** Starts a new segment, so that the active one can be deleted. Requires the writing thread. */

@@ -229,6 +229,9 @@ public final class JournalReader implements AutoCloseable {
         Disk.Lease operation = journal.disk().beginOperation();
         try (operation) {
             return channel.read(target, from - segmentStart);
+        } catch (IOException e) {
+            Path file = journal.segmentAt(segmentStart).getValue();
+            throw new IOException("cannot read " + file + ": " + e, e);
         }
     }
 
