@@ -431,7 +431,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         EventLog log = logs.remove(id);
         if (log != null) {
             logsByKey.remove(log.key());
-            log.seal();
+            // Not sealed, because other nodes would conclude that no further events are published.
             log.stop(Errors.unavailable(reason));
         }
         catalog.detach(log == null ? currentDataId(id) : log.dataId());
