@@ -127,7 +127,7 @@ final class LogFetcher {
         if (source.lacksRoom) {
             storage.append(records.chunks().stream().filter(storage::isRepair).toList());
             source.remainingBytes = 0; // one realm at its limit must not make the node unready
-            hasSeenBacklog = true;
+            hasSeenBacklog |= isStarting; // unless its disk may have been replaced
             setUnavailable(source);
             return;
         }

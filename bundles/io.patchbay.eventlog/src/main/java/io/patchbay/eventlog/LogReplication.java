@@ -7,6 +7,7 @@ import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.support.health.ProblemKind;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,8 +53,8 @@ final class LogReplication {
         /** The end of this node's stream when the peer began to catch up. */
         long ownTarget = Long.MAX_VALUE;
 
-        /** Whether acknowledgements do not wait for the peer until it has caught up. */
-        boolean isLagging;
+        /** What the peer has not confirmed in time. Nothing waits for it until it catches up. */
+        @Nullable Copy missed;
 
         List<Copy> confirmed = List.of();
 
@@ -155,8 +156,10 @@ final class LogReplication {
         boolean isComplete = response.remainingBytes() == 0;
         state.ownTarget = fetch.isUrgent() && !isComplete ? ownTarget : Long.MAX_VALUE;
         state.needsWindow = !isComplete && !peer.isWindowOpen() && response.bytes() == 0;
-        if (state.isLagging && isComplete) {
-            state.isLagging = false;
+        // A peer without disk space keeps fetching, but discards the responses.
+        Copy missed = state.missed;
+        if (missed != null && isComplete && state.has(missed.stream(), missed.end())) {
+            state.missed = null;
             LOG.info(
                     "Node {} has caught up with the history of {} in realm {}",
                     peer.name(),
@@ -186,12 +189,12 @@ final class LogReplication {
         boolean mustWait = nodes.isConnecting() || (storage.isHandedOver() && !isIsolated);
         for (Map.Entry<Peer, PeerState> peer : peers.entrySet()) {
             PeerState state = peer.getValue();
-            if (state.isLagging || state.has(batch.stream, batch.end)) {
+            if (state.missed != null || state.has(batch.stream, batch.end)) {
                 continue;
             }
             mustWait = true;
             if (isOverdue) {
-                state.isLagging = true;
+                state.missed = new Copy(batch.stream, batch.end, false);
                 LOG.warn(
                         "Node {} has not confirmed events of the history of {} in realm {} in time;"
                                 + " publishers no longer wait for it",
