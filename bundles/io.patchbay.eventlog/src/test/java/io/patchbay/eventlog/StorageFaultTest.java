@@ -11,6 +11,7 @@ import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.support.journal.DamageReports;
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -20,8 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -340,5 +343,95 @@ class StorageFaultTest {
         assertThat(await(b.service.statusOf(Uri.of("other"))))
                 .hasSize(10)
                 .allMatch(log -> log.events() == 1);
+    }
+
+    /** Deletes the active segment, the directory of its stream, or that of its log. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void losesNothingIfFilesAreDeletedWhileRunning(int levels) throws IOException {
+        startCluster(2, 1000, 1 << 20);
+        publish(a, 3, 1);
+        LogDirectory.delete(a.segments().getLast().resolve("../".repeat(levels)).normalize());
+        for (int second = 0; second < 15; second++) {
+            publish(a, 1, 1);
+            publish(b, 1, 1);
+            cluster.advance(Duration.ofSeconds(1));
+        }
+        a.stop();
+        cluster.heal();
+        a.unlink(b);
+
+        cluster.nodes.forEach(node -> assertThat(drain(node)).isEqualTo(new Drained(33, 0)));
+    }
+
+    @Test
+    void reportsGapIfOneNodeLackedRuleOfEmptyLog() {
+        startCluster(2, 1000, 1 << 20);
+        a.service.detach(cluster.log);
+        cluster.advance(Duration.ofSeconds(2));
+        publish(a, 1, 1);
+        a.loadLogs();
+        cluster.advance(Duration.ofSeconds(2));
+
+        cluster.nodes.forEach(node -> assertThat(drain(node)).isEqualTo(new Drained(0, 1)));
+    }
+
+    /** All nodes share one budget, so only events that have reserved their space are written. */
+    private void advanceWithFullShare(Duration time) {
+        Disk disk = Disk.open(root);
+        long mostOfDisk = (root.toFile().getUsableSpace() - (1L << 30)) / 10 * 9;
+        Disk.Lease full = disk.tryReserve(EventLog.ownerOf(cluster.log), mostOfDisk, true);
+        try (disk;
+                full) {
+            cluster.settle();
+            cluster.advance(time);
+        }
+    }
+
+    @Test
+    void waitsOnlyOnceForNodeWithFullShare() {
+        startCluster(2, 1000, 1 << 20);
+        a.publish(1, new byte[1]);
+        advanceWithFullShare(Duration.ofSeconds(12));
+        CompletableFuture<Void> second = a.publish(2, new byte[1]);
+        advanceWithFullShare(Duration.ZERO);
+        assertThat(second).isCompleted();
+        assertThat(drain(b)).isEqualTo(new Drained(0, 0));
+
+        cluster.advance(Duration.ofSeconds(6));
+        assertThat(drain(b)).isEqualTo(new Drained(2, 0));
+        a.stall(b);
+        CompletableFuture<Void> third = a.publish(3, new byte[1]);
+        cluster.settle();
+        assertThat(third).isNotDone();
+    }
+
+    @Test
+    void staysReadyIfRealmWithFullShareAddsRule() {
+        startCluster(2, 1000, 1 << 20);
+        var added = new LogId(cluster.log.realm(), 0, cluster.log.match(), Uri.of("com."));
+        a.service.open(added, cluster.rule);
+        a.service.append(List.of(added), 1, SimulatedCluster.TOPIC, new byte[1]);
+        cluster.settle();
+        b.service.open(added, cluster.rule);
+        advanceWithFullShare(Duration.ofSeconds(12));
+
+        assertThat(b.isReady()).isTrue();
+    }
+
+    @Test
+    void recoversOnceUnreadableSegmentIsDeleted() throws IOException {
+        startCluster(2, 1000, 1 << 20);
+        publish(a, 20, 10_000);
+        Path segment = a.segments().getFirst();
+        Files.delete(segment);
+        Files.createDirectory(segment); // can be opened, but not read
+        cluster.advance(Duration.ofSeconds(30));
+        assertThat(await(a.service.statusOf(cluster.log.realm())).getFirst().error())
+                .contains(segment.toString());
+
+        Files.delete(segment);
+        cluster.advance(Duration.ofSeconds(6));
+        assertThat(drain(a)).isEqualTo(new Drained(20, 0));
     }
 }
