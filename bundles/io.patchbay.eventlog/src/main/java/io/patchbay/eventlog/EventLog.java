@@ -316,6 +316,9 @@ final class EventLog {
     /** Continues the periodic verification, and returns the number of bytes read. */
     long scrub(long maxBytes) {
         try {
+            if (open != null && open.fetcher.isSyncedWithAllMembers()) {
+                storage.onSyncedWithAllMembers();
+            }
             return isFailed() ? 0 : storage.scrub(maxBytes);
         } catch (IOException | RuntimeException e) {
             fail(e);

@@ -229,6 +229,11 @@ final class LogFetcher {
                         .allMatch(source -> source.isSynced || source.isUnavailable);
     }
 
+    /** Returns whether there are other members, and this node has caught up with each. */
+    boolean isSyncedWithAllMembers() {
+        return isSynced() && hasSyncedSource() && unavailableNodes().isEmpty();
+    }
+
     private boolean hasSyncedSource() {
         return sources.values().stream().anyMatch(source -> source.isSynced);
     }

@@ -108,6 +108,12 @@ final class LogStorage implements AutoCloseable {
         isNew = false;
     }
 
+    /** Ends the reports of losses of unknown size. Holes have reports of their own. */
+    void onSyncedWithAllMembers() {
+        DamageReports.resolve(directory);
+        streams().forEach(LogStream::confirmEnd);
+    }
+
     /**
      * Returns whether other nodes may believe that they have all events of this node, because it
      * has stopped in order. They would then report no gap if it were removed or replaced.

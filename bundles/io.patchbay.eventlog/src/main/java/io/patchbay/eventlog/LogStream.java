@@ -352,6 +352,10 @@ final class LogStream implements AutoCloseable {
         return topicIndex.lookUp(key);
     }
 
+    void confirmEnd() {
+        journal.confirmEnd();
+    }
+
     void restartScrub() {
         scrubbedEnd = 0;
     }

@@ -9,6 +9,9 @@ import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.ReadRequest;
+import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.journal.DamageReports;
 import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.Disk;
@@ -362,6 +365,43 @@ class StorageFaultTest {
         a.unlink(b);
 
         cluster.nodes.forEach(node -> assertThat(drain(node)).isEqualTo(new Drained(33, 0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsDamagedMarkUntilOtherNodesConfirmCopy(boolean restarts) throws IOException {
+        // The reports of other tests remain, so this one needs a subject of its own.
+        var rule =
+                new HistoryRule(
+                        MatchPolicy.PREFIX,
+                        Uri.of("com.example.o"),
+                        10,
+                        1 << 20,
+                        Duration.ZERO,
+                        false);
+        cluster = new SimulatedCluster(root, 2, rule);
+        a = cluster.nodes.getFirst();
+        publish(a, 1, 1);
+        cluster.nodes.getLast().stop();
+        FileFault.FLIP_BIT.apply(
+                Path.of(a.segments().getFirst().getParent() + LogStream.MARK_SUFFIX));
+        if (restarts) {
+            a.kill();
+            a.start();
+        }
+        cluster.advance(Duration.ofSeconds(15));
+        assertThat(isDamageReported()).isTrue();
+
+        cluster.heal();
+        cluster.advance(Duration.ofSeconds(2));
+        assertThat(isDamageReported()).isFalse();
+    }
+
+    private boolean isDamageReported() {
+        String subject = EventLog.ownerOf(cluster.log).subject();
+        return NodeHealth.problems().stream()
+                .filter(problem -> problem.kind() == ProblemKind.DATA_DAMAGED)
+                .anyMatch(problem -> problem.subject().equals(subject));
     }
 
     @Test

@@ -246,6 +246,11 @@ public final class Journal implements AutoCloseable {
         }
     }
 
+    /** Ends the report of a damaged mark, because no other copy has later records. */
+    public void confirmEnd() {
+        DamageReports.resolve(folder.resolve("committed"));
+    }
+
     /** Creates the directory again if it was deleted while the journal is open. Blocks. */
     public void restoreDirectory() throws IOException {
         if (!isUnwritable && Files.notExists(folder)) {
