@@ -437,14 +437,11 @@ final class QueueLeader {
         isClosed = true;
         QueuePeer last = follower;
         long start = files.journal().start();
-        if (last != null && holders.containsKey(last)) {
-            if (queuedBytes() == 0) {
-                release(last);
-            } else {
-                last.send(
-                        new Records(
-                                queueId(), start, start, List.of(), files.missing(), ++sequence));
-            }
+        if (queuedBytes() == 0) {
+            // A node that has removed the mapping first holds a replica, but is not the follower.
+            List.copyOf(holders.keySet()).forEach(this::release);
+        } else if (last != null && holders.containsKey(last)) {
+            last.send(new Records(queueId(), start, start, List.of(), files.missing(), ++sequence));
         }
         follower = null;
         completeWaiters();

@@ -3,9 +3,12 @@ package io.patchbay.bridge.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.bridge.failover.SimulatedCluster.Member;
+import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.journal.DamageReports;
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +25,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 class QueueDurabilityTest {
@@ -235,5 +240,74 @@ class QueueDurabilityTest {
 
         assertThat(replicated).isCompleted();
         assertThat(node("n1").replicationStatus().unreplicatedBytes() == 0).isEqualTo(hasOtherNode);
+    }
+
+    @Test
+    void drainedQueueLeavesNoCopyOnNodeThatRemovedTheMappingFirst() throws IOException {
+        drain("n1");
+        cluster.advanceSeconds(1);
+
+        for (String name : List.of("n2", "n1")) {
+            node(name).replication().close();
+            cluster.advanceSeconds(1);
+        }
+
+        try (Stream<Path> files = Files.walk(directory)) {
+            assertThat(
+                            files.filter(file -> file.toFile().length() > 0)
+                                    .map(file -> directory.relativize(file).toString()))
+                    .noneMatch(file -> file.matches(REPLICA + "/.*log"));
+        }
+    }
+
+    @Test
+    void purgeDeletesCopiesOfQueueAndDeadLetters() throws IOException {
+        cluster.kill("n2");
+        cluster.advanceSeconds(1);
+        String id = "orders@2~1";
+        Path root = directory.resolve("restarted");
+        Path replicas = Files.createDirectories(root.resolve("_replicas"));
+        Files.move(directory.resolve("n2/replicas/orders"), replicas.resolve(id));
+        long before = incidents();
+        var loop = new DedicatedEventLoop("replicas");
+        try (var replicator =
+                        new QueueReplicator(
+                                replicas,
+                                mapping -> "shop",
+                                name -> Optional.empty(),
+                                SimulatedCluster.FAILOVER_TIMEOUT,
+                                loop);
+                var catalog =
+                        new MappingData(root, root.resolve("_catalog"), null, replicator)
+                                .catalog()) {
+            var store = new MemoryStore();
+            catalog.syncPurges(store);
+            catalog.sweep(Set.of(), 0);
+            assertThat(replicator.status(id + QueueId.DEAD_LETTERS).replicaBytes())
+                    .containsKey("n1");
+
+            var purged = catalog.purge(id);
+            catalog.syncPurges(store);
+            catalog.sweep(Set.of(), 0);
+            replicator.tick();
+
+            assertThat(purged).isCompleted();
+            assertThat(replicator.status(id + QueueId.DEAD_LETTERS).replicaBytes()).isEmpty();
+        } finally {
+            loop.stopAndAwait();
+        }
+        assertThat(replicas).isEmptyDirectory();
+        assertThat(incidents()).isEqualTo(before);
+    }
+
+    @Test
+    void detachedCopyDoesNotKeepNewNodeUnready() throws IOException {
+        cluster.kill("n1");
+        node("n2").replication().close();
+
+        cluster.start("n3");
+
+        awaitReady("n3");
+        assertThat(node("n2").replicationStatus().replicaBytes().get("n1")).isPositive();
     }
 }
