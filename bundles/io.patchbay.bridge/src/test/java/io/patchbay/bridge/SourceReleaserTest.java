@@ -15,6 +15,7 @@ import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.mapping.ShardAssignment;
+import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
@@ -130,6 +131,23 @@ class SourceReleaserTest {
         assertThat(directory.resolve("in")).doesNotExist();
         bridges.saveSourceState();
         assertThat(directory.resolve("_sources.json")).content().doesNotContain("in-0");
+    }
+
+    @Test
+    void deadLettersOfDeletedMappingDoNotAwaitACopy() throws IOException {
+        start(mapping("in", 1, Map.of()));
+        bridges.mapping("in")
+                .orElseThrow()
+                .deadLetters
+                .add(List.of(DeadLetter.of("invalid", new byte[1])));
+        QueueReplicator replicator = bridges.context().replicator();
+        assertThat(replicator.status("in/dead-letters").unreplicatedBytes()).isPositive();
+        releaseFailures.set(Integer.MAX_VALUE);
+
+        apply();
+
+        pollUntil(this::isReleasing);
+        assertThat(replicator.status("in/dead-letters").unreplicatedBytes()).isZero();
     }
 
     private static LinkSpec linkAt(String address) {

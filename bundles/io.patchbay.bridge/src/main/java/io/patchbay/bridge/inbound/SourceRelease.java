@@ -66,6 +66,11 @@ public final class SourceRelease extends InboundMapping {
     }
 
     @Override
+    protected boolean runsOnEveryNode() {
+        return false;
+    }
+
+    @Override
     protected boolean shouldStop() {
         return isDone || super.shouldStop();
     }

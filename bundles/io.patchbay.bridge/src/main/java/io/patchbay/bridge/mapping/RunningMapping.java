@@ -99,10 +99,15 @@ public abstract class RunningMapping implements AutoCloseable {
     }
 
     public final void start() {
-        if (ownsDeadLetters) {
+        if (ownsDeadLetters && runsOnEveryNode()) {
             deadLetterReplication = context.replicator().replicate(dataId, deadLetters);
         }
         thread.start();
+    }
+
+    /** Returns whether other nodes can hold copies, for which a new node must then wait. */
+    protected boolean runsOnEveryNode() {
+        return true;
     }
 
     public final MappingSpec spec() {
