@@ -13,6 +13,7 @@ import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.outbound.MappingSubscription;
 import io.patchbay.bridge.outbound.OutboundMapping;
+import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
@@ -32,6 +33,8 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,6 +92,7 @@ final class LinkAndMappingManager implements AutoCloseable {
     private final List<MappingSubscription> rejecting = new ArrayList<>();
 
     private final Map<String, String> startErrors = new ConcurrentHashMap<>();
+    private final Map<String, String> formerQueueErrors = new ConcurrentHashMap<>();
     private final ProgressMonitor progress = new ProgressMonitor();
     private final SourceReleaser releaser;
 
@@ -378,6 +382,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         startErrors.clear();
         obsolete.forEach(RunningMapping::beforeStop);
         for (RunningMapping mapping : obsolete) {
+            formerQueueErrors.remove(mapping.spec().name());
             if (mappingSpecs.containsKey(mapping.spec().name())) {
                 mapping.close();
                 if (hasStaleData(mapping)) {
@@ -471,6 +476,9 @@ final class LinkAndMappingManager implements AutoCloseable {
                 started.beforeStop(); // a concurrent stopSources() may have missed it
             }
             started.start();
+            if (subscription == null || !spec.delivery().isAtLeastOnce()) {
+                checkFormerQueue(started);
+            }
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError e) {
             LOG.error("Failed to start mapping {}; retrying in 10 seconds", spec.name(), e);
             retryStartNanos = System.nanoTime() + RETRY_START_NANOS;
@@ -481,6 +489,26 @@ final class LinkAndMappingManager implements AutoCloseable {
                 subscription.writer().close();
                 subscription.writer().rejectPending();
             }
+        }
+    }
+
+    /** Reports the events that a mapping has queued before it ceased to use a durable queue. */
+    private void checkFormerQueue(RunningMapping mapping) {
+        Path directory = mapping.directory().resolve("queue");
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        DataOwner owner = mapping.spec().dataOwner(DataOwner.Kind.QUEUE);
+        try (var queue = new DurableOutbox(directory, owner, context.formats())) {
+            if (queue.size() > 0) {
+                formerQueueErrors.put(
+                        mapping.spec().name(),
+                        queue.size()
+                                + " events remain in its former queue; make it outbound and"
+                                + " at_least_once to send them, or delete it and purge its data");
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Failed to read {}; keeping the files", directory, e);
         }
     }
 
@@ -692,6 +720,7 @@ final class LinkAndMappingManager implements AutoCloseable {
                         .toList();
         var blocked = new HashMap<>(progress.update(samples, System.nanoTime()));
         blocked.putAll(startErrors);
+        formerQueueErrors.forEach(blocked::putIfAbsent);
         problems.replaceAll(ProblemKind.BRIDGE_MAPPING_BLOCKED, blocked);
     }
 

@@ -26,6 +26,7 @@ import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Dict;
 
@@ -600,5 +601,37 @@ class LinkAndMappingManagerTest {
         realm.generation = 0;
         bridges.sweepData();
         assertThat(awaitRecords(1)).containsExactly("event 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reportsQueueThatChangedMappingDoesNotSend(boolean isInbound) throws Exception {
+        MappingSpec mapping = ordersMapping("exact", TOPIC, "");
+        apply(mapping.withPaused(true));
+        realm.publish(TOPIC, 1).join();
+        var changed = new HashMap<>(mapping.json());
+        if (isInbound) {
+            changed.remove("match");
+            changed.put("from", Map.of("encoding", "string"));
+            changed.put("action", Map.of("type", "wamp_publish", "realm", FakeRealm.NAME));
+        } else {
+            changed.put("delivery", "at_most_once");
+        }
+
+        apply(MappingSpec.read(changed).withPaused(true));
+        assertThat(reportsUnsentQueue()).isTrue();
+
+        apply(mapping);
+        assertThat(reportsUnsentQueue()).isFalse();
+        assertThat(awaitRecords(1)).containsExactly("1");
+        await(() -> bridges.mapping("orders").orElseThrow().queueDepth().size() == 0);
+        apply(MappingSpec.read(changed).withPaused(true));
+        assertThat(reportsUnsentQueue()).isFalse();
+    }
+
+    private boolean reportsUnsentQueue() {
+        bridges.reportFailingLinks();
+        return NodeHealth.problems().stream()
+                .anyMatch(problem -> problem.message().contains("former queue"));
     }
 }
