@@ -86,6 +86,10 @@ public final class DataCatalog implements AutoCloseable {
     private volatile Map<String, Detached> detached = Map.of();
     private volatile @Nullable Store store;
     private CompletableFuture<?> purgeRepair = CompletableFuture.allOf();
+
+    /** Open while detached data is charged to its budget. */
+    private @Nullable Disk disk;
+
     private long sweeps;
     private long lastSweepNanos;
     private long unsavedMillis;
@@ -538,7 +542,7 @@ public final class DataCatalog implements AutoCloseable {
                         }
                     }
                 });
-        detached = listed;
+        setDetached(listed);
         // One problem for all, because the administrators of realms control their number.
         problems.replaceAll(
                 ProblemKind.DATA_DETACHED,
@@ -555,6 +559,34 @@ public final class DataCatalog implements AutoCloseable {
                                                                 (next.realm + " " + next.owner)
                                                                         .strip())))
                         .orElse(Map.of()));
+    }
+
+    /** Charges the realms, which could otherwise exceed their share by renaming their rules. */
+    private void setDetached(Map<String, Detached> listed) {
+        if (listed.isEmpty() && detached.isEmpty()) {
+            return;
+        }
+        Disk opened = disk;
+        if (opened == null) {
+            opened = Disk.open(layout.roots().getFirst());
+            disk = opened;
+        }
+        opened.budget().replaceCharges(chargesOf(detached), chargesOf(listed));
+        detached = listed;
+        if (listed.isEmpty()) {
+            opened.close();
+            disk = null;
+        }
+    }
+
+    private static Map<DataOwner, Long> chargesOf(Map<String, Detached> listed) {
+        var charges = new HashMap<DataOwner, Long>();
+        for (Detached data : listed.values()) {
+            if (!data.realm.isEmpty() && !data.kinds.isEmpty()) {
+                charges.put(new DataOwner(data.kinds.getFirst(), data.realm, data.id), data.bytes);
+            }
+        }
+        return charges;
     }
 
     private void load() {
@@ -640,6 +672,7 @@ public final class DataCatalog implements AutoCloseable {
     @Override
     public synchronized void close() {
         OPEN.remove(this);
+        setDetached(Map.of());
         problems.close();
         entries.forEach(
                 this::addDirectories); // a report of vanished ones would end with the process

@@ -11,9 +11,10 @@ import java.util.function.LongSupplier;
  * Divides the space of one file system among the realms. Thread-safe, and does no I/O under its
  * lock.
  *
- * <p>The <em>pool</em> is the size of the open journals plus the free space above the reserve, so
- * all other files reduce it. Stored events cannot be taken back, so a realm must leave part of the
- * pool free for the others. That part increases with its size, which stops the largest realm first.
+ * <p>The <em>pool</em> is the size of the open and detached journals plus the free space above the
+ * reserve, so all other files reduce it. Stored events cannot be taken back, so a realm must leave
+ * part of the pool free for the others. That part increases with its size, which stops the largest
+ * realm first.
  */
 final class DiskBudget {
     private static final long MIB = 1 << 20;
@@ -99,6 +100,12 @@ final class DiskBudget {
         account.usedBytes += bytes;
         realm(owner).usedBytes += bytes;
         usedBytes += bytes;
+    }
+
+    /** Replaces the sizes of detached data in one step. */
+    synchronized void replaceCharges(Map<DataOwner, Long> previous, Map<DataOwner, Long> current) {
+        previous.forEach((owner, bytes) -> charge(owner, -1, -bytes));
+        current.forEach((owner, bytes) -> charge(owner, 1, bytes));
     }
 
     /** Deletions have no counterpart, because a file keeps its space while a reader has it open. */

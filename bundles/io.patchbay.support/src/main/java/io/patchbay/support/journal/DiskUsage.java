@@ -10,7 +10,7 @@ import java.util.List;
  */
 public record DiskUsage(String disk, long freeBytes, long reserveBytes, List<Realm> realms) {
     /**
-     * The open journals of a realm.
+     * The open and detached journals of a realm.
      *
      * @param shareBytes the size up to which they may currently grow
      * @param refusals the records that were refused because the share was full or the disk stalled

@@ -169,4 +169,32 @@ class DataCatalogTest {
         assertThat(DamageReports.totals(kind).incidents()).isEqualTo(incidents + 1);
         DamageReports.resolve(segment.getParent());
     }
+
+    @Test
+    void chargesDetachedDataToItsRealm() throws IOException {
+        fill();
+        catalog.attach("orders", "tenant", "mapping");
+        sweepAfterDays(0);
+        sweepAfterDays(1);
+        assertThat(chargedBytes()).isEqualTo(5);
+
+        restart();
+        sweepAfterDays(0);
+        assertThat(chargedBytes()).isEqualTo(5);
+
+        catalog.attach("orders", "tenant", "mapping");
+        assertThat(chargedBytes()).isZero();
+
+        sweepAfterDays(0);
+        sweepAfterDays(7);
+        assertThat(chargedBytes()).isZero();
+    }
+
+    private static long chargedBytes() {
+        return Disk.usage().stream()
+                .flatMap(disk -> disk.realms().stream())
+                .filter(realm -> realm.uri().equals("tenant"))
+                .mapToLong(DiskUsage.Realm::usedBytes)
+                .sum();
+    }
 }
