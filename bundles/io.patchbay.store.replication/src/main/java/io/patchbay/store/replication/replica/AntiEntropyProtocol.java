@@ -248,8 +248,7 @@ public final class AntiEntropyProtocol {
         return new Status(
                 replica.actor(),
                 replica.isBootstrapped(),
-                // Records would make a peer wait for this node to bootstrap first.
-                needsCopy && !replica.isBootstrapped() ? 0 : store.size(),
+                needsCopy && !replica.isBootstrapped() ? Status.LOST_RECORDS : store.size(),
                 store.context(),
                 store.purgeHorizon(),
                 store.latestVersionsOf(node),
@@ -442,10 +441,14 @@ public final class AntiEntropyProtocol {
 
     /**
      * Returns whether this node should bootstrap first. Nodes with leftover records precede empty
-     * ones; ties are broken by actor.
+     * ones; ties are broken by actor. An empty node must not precede a damaged one, which would
+     * take the new cluster for its repair.
      */
     private boolean outranks(Status other) {
         boolean hasRecords = store.size() > 0;
+        if (other.records() == Status.LOST_RECORDS) {
+            return hasRecords;
+        }
         boolean otherHasRecords = other.records() > 0;
         return hasRecords == otherHasRecords
                 ? replica.actor().compareTo(other.actor()) < 0

@@ -12,7 +12,7 @@ public sealed interface ReplicationMessage {
      *
      * @param isBootstrapped whether it has copied the replicated records or started as the first
      *     node
-     * @param records the number of live records
+     * @param records the number of live records, or {@link #LOST_RECORDS}
      * @param purgeHorizon the changes whose tombstones it may have purged
      * @param receiverVersions the latest versions that it holds from the receiver, without values;
      *     they reveal numbers that the receiver has reused after a rollback
@@ -32,6 +32,9 @@ public sealed interface ReplicationMessage {
             boolean replyRequested,
             LongRangeSet unconfirmed)
             implements ReplicationMessage {
+        /** The store is damaged, and must copy the records of another node. */
+        public static final long LOST_RECORDS = -1;
+
         /** Returns a copy whose context excludes the given dots. */
         Status without(CausalContext other) {
             return new Status(
