@@ -1,5 +1,6 @@
 package io.patchbay.store;
 
+import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.backup.BackupFile;
 import io.patchbay.store.backup.BackupKey;
 import io.patchbay.store.file.CorruptStoreException;
@@ -137,6 +138,9 @@ public final class StoreTool {
     private static Map<String, byte @Nullable []> contentsOf(List<StoredRecord> records) {
         var contents = new LinkedHashMap<String, byte @Nullable []>();
         records.forEach(record -> contents.put(record.name(), record.content()));
+        StoredRecord restored =
+                StoredRecord.of(LocalStore.RESTORED_MAP, LocalStore.RESTORED_KEY, new byte[0]);
+        contents.put(restored.name(), restored.content());
         return contents;
     }
 

@@ -270,7 +270,10 @@ class CorruptionTest {
         assertThat(tool.run(List.of("salvage", directory.toString()))).isZero();
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("restore a backup");
-        assertThat(openError()).isEqualTo("opened with 0");
+        try (var store = open()) {
+            assertThat(store.damage()).isEmpty();
+            assertThat(store.map("m").size()).isZero();
+        }
     }
 
     /** Zeroes the first page that has values, so that other records follow the damage. */

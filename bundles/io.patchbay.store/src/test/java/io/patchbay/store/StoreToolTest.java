@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,8 @@ class StoreToolTest {
                                 (key, value) ->
                                         values.add(new String(value, StandardCharsets.UTF_8)));
             }
-            assertThat(output()).contains(values.size() + " records restored");
+            assertThat(store.map(LocalStore.RESTORED_MAP).get(LocalStore.RESTORED_KEY)).isPresent();
+            assertThat(output()).contains((values.size() - 1) + " records restored");
             assertThat(values).anyMatch(value -> value.contains("alice"));
         }
     }

@@ -18,6 +18,15 @@ import java.util.function.Supplier;
  */
 @ProviderType
 public interface LocalStore extends Store {
+    /**
+     * The record that an offline restore or salvage adds. Replication replaces it with a new {@link
+     * #lastRestoreId}.
+     */
+    String RESTORED_MAP = "local.replication.restored";
+
+    /** See {@link #RESTORED_MAP}. */
+    String RESTORED_KEY = "offline";
+
     /** Returns the names of all non-empty maps, and possibly of empty ones. */
     Set<String> maps();
 

@@ -5,9 +5,11 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.Gossip;
+import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.Store;
 import io.patchbay.store.replication.replica.DisseminationSettings;
+import io.patchbay.store.replication.replica.RecordReceipts;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaState;
 import io.patchbay.support.health.CatchUpGate;
@@ -244,7 +246,27 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         publish();
     }
 
+    /** Keeps a new realm from inheriting the data of a namesake that the store no longer knows. */
+    private synchronized void recordOfflineRestore() {
+        if (isResetting
+                || new LocalReplicaStorage(local)
+                                .read(LocalStore.RESTORED_MAP, LocalStore.RESTORED_KEY)
+                        == null) {
+            return;
+        }
+        List<Change> changes =
+                List.of(
+                        RecordReceipts.restoreMarker(local.incarnation()),
+                        Change.remove(LocalStore.RESTORED_MAP, LocalStore.RESTORED_KEY));
+        if (replicator == null) {
+            local.commitOrRetain(changes);
+        } else {
+            submit(replica -> replica.write(changes));
+        }
+    }
+
     private void publish() {
+        recordOfflineRestore();
         synchronized (publication) {
             if (!isClosed && claim().state() != State.JOINING) {
                 pendingCondition = "";

@@ -11,7 +11,10 @@ import ch.qos.logback.core.read.ListAppender;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.spi.cluster.ClusterIdentity.Members;
 import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.replication.InProcessCluster.Member;
+import io.patchbay.store.replication.replica.DisseminationSettings;
+import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.testsupport.MemoryStore;
@@ -26,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -200,6 +204,80 @@ class ReplicationLifecycleTest {
         nodes.connectAll();
 
         assertThat(damaged.get("users", "alice")).isEqualTo("1");
+    }
+
+    @Test
+    void emptyNodeDoesNotInitializeClusterBesideDamagedOne() {
+        assertThat(bootstrapsBesidePeer(false)).isTrue();
+        assertThat(bootstrapsBesidePeer(true)).isFalse();
+    }
+
+    private static boolean bootstrapsBesidePeer(boolean isDamaged) {
+        Replica empty = newReplica("a");
+        Replica peer = newReplica("b");
+        if (isDamaged) {
+            peer.protocol().requireCopy();
+        }
+        empty.protocol().updateMembership(Set.of("b"), false);
+        empty.protocol().onChannelOpened("b", 1 << 20);
+        peer.protocol().onChannelOpened("a", 1 << 20);
+        peer.drainEffects()
+                .messages()
+                .forEach(sent -> empty.protocol().onMessage("b", sent.message()));
+        return empty.isBootstrapped();
+    }
+
+    private static Replica newReplica(String node) {
+        return new Replica(
+                new Replica.Context(
+                        node,
+                        "",
+                        new LocalReplicaStorage(new MemoryStore()),
+                        () -> 1,
+                        new Random(1),
+                        new MergeRuleRegistry(),
+                        1024,
+                        new ReplicaCounters(),
+                        DisseminationSettings.DEFAULT),
+                false);
+    }
+
+    @Test
+    void offlineRestoreChangesRestoreIdOfSingleNode() throws Exception {
+        a = startRestored(new MemoryStore());
+        a.replication().updateMembership(Set.of(), false);
+        a.put("users", "bob", "1");
+
+        assertThat(a.store().lastRestoreId()).contains(a.store().incarnation());
+        assertThat(a.localStore().map(LocalStore.RESTORED_MAP).get(LocalStore.RESTORED_KEY))
+                .isEmpty();
+    }
+
+    @Test
+    void offlineRestoreChangesRestoreIdOfCluster() throws Exception {
+        startPartitionedPair();
+        a.replication().close();
+        a = startRestored(a.localStore());
+        nodes.connectAll();
+
+        await().untilAsserted(
+                        () ->
+                                assertThat(b.store().lastRestoreId())
+                                        .contains(a.store().incarnation()));
+        assertThat(a.localStore().map(LocalStore.RESTORED_MAP).get(LocalStore.RESTORED_KEY))
+                .isEmpty();
+    }
+
+    private Member startRestored(MemoryStore store) {
+        store.commit(
+                        List.of(
+                                Change.put(
+                                        LocalStore.RESTORED_MAP,
+                                        LocalStore.RESTORED_KEY,
+                                        new byte[0])))
+                .toCompletableFuture()
+                .join();
+        return nodes.start("a", store);
     }
 
     private Member startDamagedAndAlone(MemoryStore store) {
