@@ -118,6 +118,10 @@ final class DiskBudget {
         account(owner).limitBytes = bytes;
     }
 
+    private long poolBytes() {
+        return spareBytes() + reservedBytes + usedBytes;
+    }
+
     private long spareBytes() {
         return freeBytes - reserveOf(totalBytes) - reservedBytes;
     }
@@ -127,16 +131,19 @@ final class DiskBudget {
      * an eighth of its size, or four times its size if that is less.
      */
     private long shareOf(Realm realm) {
-        long pool = spareBytes() + reservedBytes + usedBytes;
+
         long available = spareBytes() + realm.reservedBytes + realm.usedBytes;
-        return Math.max(0, Math.max((available - pool / 8) / 9 * 8, available / 5));
+        return Math.max(0, Math.max((available - poolBytes() / 8) / 9 * 8, available / 5));
     }
 
     synchronized boolean hasRoom(DataOwner owner, long bytes, boolean isDraining) {
         Realm realm = realm(owner);
         boolean hasRoom =
                 realm.usedBytes + realm.reservedBytes + bytes <= shareOf(realm)
-                        || (bytes <= spareBytes() && (isDraining || account(owner).isAtLimit()));
+                        || (isDraining && bytes <= spareBytes())
+                        // A limit can be raised step by step, so this leaves room for the others
+                        // too.
+                        || (account(owner).isAtLimit() && bytes <= spareBytes() - poolBytes() / 16);
         if (!hasRoom) {
             realm.fullReviews = FULL_REVIEWS;
             realm.missingBytes = Math.min(bytes, MIB);

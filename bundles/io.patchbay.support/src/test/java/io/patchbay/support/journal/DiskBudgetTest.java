@@ -90,6 +90,17 @@ class DiskBudgetTest {
     }
 
     @Test
+    void keepsRoomAfterOwnerThatRaisesItsLimitStepByStep() {
+        budget.measure(TOTAL, () -> TOTAL);
+        DataOwner greedy = open("greedy");
+        for (long bytes = MIB; write(greedy, MIB); bytes += MIB) {
+            budget.setLimit(greedy, bytes);
+        }
+
+        assertThat(write(open("modest"), MIB)).isTrue();
+    }
+
+    @Test
     void warnsBeforeRefusing() {
         budget.measure(TOTAL, () -> TOTAL);
         DataOwner owner = open("a");
