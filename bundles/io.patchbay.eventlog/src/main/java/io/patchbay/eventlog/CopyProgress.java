@@ -24,6 +24,10 @@ final class CopyProgress {
         }
     }
 
+    synchronized boolean isIncomplete(LogId log) {
+        return conditions.containsKey(log);
+    }
+
     /** Names no realm or topic, because readiness can be queried without a login. */
     synchronized Optional<String> unmetCondition() {
         String others =

@@ -98,7 +98,11 @@ final class EventLog {
             }
             storage.beginWriting(hasLostEvents);
             hasLostEvents = false;
-            var fetcher = new LogFetcher(storage, context);
+            var fetcher =
+                    new LogFetcher(
+                            storage,
+                            context,
+                            context.nodes().isLoading() || context.progress().isIncomplete(id));
             context.progress().set(id, fetcher.unmetCondition());
             open =
                     new Open(
@@ -270,7 +274,9 @@ final class EventLog {
     /** Opens the files again some time after a failure. */
     void retryIfDue() {
         if (isFailed() && context.loop().nanoTime() - failedAtNanos >= REOPEN_DELAY_NANOS) {
+            LogStorage failed = storage;
             storage = new LogStorage(dataId, id, rule, context);
+            storage.succeed(failed);
             open();
         }
     }

@@ -167,7 +167,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                             if (!exists) {
                                 throw ManagementError.exception(
                                         ManagementError.NOT_FOUND,
-                                        "the realm has no history rule with this URI and match policy",
+                                        "the realm has no history rule with this URI and match policy; for a removed rule, see 'patchbay detached list'",
                                         "uri");
                             }
                         });

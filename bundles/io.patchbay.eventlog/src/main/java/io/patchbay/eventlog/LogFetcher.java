@@ -76,11 +76,11 @@ final class LogFetcher {
         boolean lacksRoom;
     }
 
-    LogFetcher(LogStorage storage, LogContext context) {
+    LogFetcher(LogStorage storage, LogContext context, boolean isStarting) {
         this.storage = storage;
         this.context = context;
         this.openedAtNanos = context.loop().nanoTime();
-        this.isStarting = context.nodes().isLoading();
+        this.isStarting = isStarting;
         onPeersChanged();
     }
 

@@ -254,7 +254,7 @@ final class LogReaders {
         if (scan.isGap) {
             return failWithGap(
                     read,
-                    "events after the position may be lost, for example to a limit of the rule or with a removed node",
+                    "events after the position may be lost, for example to a limit or change of the rule, a damaged file or a removed node",
                     scan.end);
         }
         read.validatedStart.complete(start);

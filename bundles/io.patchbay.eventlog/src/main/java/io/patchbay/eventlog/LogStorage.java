@@ -64,6 +64,7 @@ final class LogStorage implements AutoCloseable {
     private boolean isNew;
     private boolean isHandedOver;
     private long holesFound;
+    private long reportedHoles;
     private long changes;
     private long scrubbedAtNanos;
 
@@ -79,6 +80,11 @@ final class LogStorage implements AutoCloseable {
         this.orderClock = HybridLogicalClock.ofMicros(context.clock());
     }
 
+    /** Takes the place of a storage whose files have failed, perhaps during their first copy. */
+    void succeed(LogStorage failed) {
+        isNew = failed.isNew;
+    }
+
     /** Loads the streams, which may then be evicted. */
     void load() throws IOException {
         PrivateFiles.createDirectories(directory);
@@ -86,9 +92,11 @@ final class LogStorage implements AutoCloseable {
         for (StreamId id : storedStreams()) {
             orderClock.observe(add(id).lastOrder());
         }
-        isNew = origins.isEmpty();
+        isNew |= origins.isEmpty();
         isHandedOver = Files.exists(directory.resolve(HANDED_OVER));
-        if (isNew && context.nodes().isLoading() && !context.nodes().members().isEmpty()) {
+        if (origins.isEmpty()
+                && context.nodes().isLoading()
+                && !context.nodes().members().isEmpty()) {
             setHandedOver(true); // the marker may have been lost with the disk
         }
     }
@@ -108,10 +116,14 @@ final class LogStorage implements AutoCloseable {
         isNew = false;
     }
 
-    /** Ends the reports of losses of unknown size. Holes have reports of their own. */
+    /** Ends the reports of losses of unknown size. The holes that remain are lost. */
     void onSyncedWithAllMembers() {
         DamageReports.resolve(directory);
         streams().forEach(LogStream::confirmEnd);
+        if (reportedHoles != holesFound) {
+            reportedHoles = holesFound;
+            streams().forEach(LogStream::reportHoles);
+        }
     }
 
     /**

@@ -268,6 +268,17 @@ final class LogStream implements AutoCloseable {
         return journal.hasRoom();
     }
 
+    /**
+     * Reports the holes that other nodes have left, so that a loss outlasts the disk that caused
+     * it.
+     */
+    void reportHoles() {
+        for (Range hole : holes()) {
+            journal.markDamaged(
+                    Math.max(hole.start(), Math.max(start, evictedElsewhere)), hole.end());
+        }
+    }
+
     List<Range> holes() {
         return journal.holes();
     }

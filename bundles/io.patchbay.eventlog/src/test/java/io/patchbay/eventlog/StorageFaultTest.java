@@ -191,6 +191,20 @@ class StorageFaultTest {
     }
 
     @Test
+    void reportsHoleThatNoNodeCanFillOnEveryCopy() throws IOException {
+        startCluster(2, 1000, 1 << 20);
+        a.unlink(b);
+        publish(a, 3, 100);
+        FileFault.FLIP_BIT.apply(a.segments().getFirst());
+        long before = incidents();
+        cluster.heal();
+        cluster.advance(Duration.ofSeconds(15));
+
+        assertThat(incidents()).isEqualTo(before + 2);
+        assertThat(drain(b)).isEqualTo(new Drained(2, 1));
+    }
+
+    @Test
     void reportsNoDamageForEventsEvictedDuringOutage() {
         startCluster(2, 10, 1 << 20);
         publish(a, 5, 10_000);

@@ -262,14 +262,16 @@ public final class Journal implements AutoCloseable {
     /** Turns whole records into a hole, and reports it. Any thread may call it. */
     public void markDamaged(long from, long to) {
         long first = Math.max(from, start);
-        if (holes.add(first, to) == 0) {
-            return;
-        }
-        holesFound.incrementAndGet();
-        if (to > segments.lastKey()) {
-            isActiveSegmentDamaged = true;
+        if (holes.add(first, to) > 0) {
+            holesFound.incrementAndGet();
+            if (to > segments.lastKey()) {
+                isActiveSegmentDamaged = true;
+            }
         }
         long bytes = damage.add(first, to);
+        if (bytes == 0) {
+            return;
+        }
         DamageReports.report(
                 owner,
                 folder,
