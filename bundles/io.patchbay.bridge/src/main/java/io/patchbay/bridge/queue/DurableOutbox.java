@@ -318,7 +318,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         return discardBefore(inFlight.head() + bytes);
     }
 
-    private int discardBefore(long end) throws IOException {
+    private synchronized int discardBefore(long end) throws IOException {
         int dropped = inFlight.discardBefore(end);
         if (inFlight.isEmpty() && inFlight.head() < end) {
             dropped += undecodedRecord == null ? 0 : 1;

@@ -272,8 +272,12 @@ public final class NodeCommands {
         return group(
                 "detached",
                 "Manage the logs and queues whose rule, mapping or realm is missing.",
-                get("list", "/detached_data", "List the detached data of all nodes.").example("--watch").onAllNodes().columns("node",
+                get("list", "/detached_data", "List the detached data of all nodes.")
+                        .example("--watch")
+                        .onAllNodes()
+                        .columns(
                                 "id",
+                                "node",
                                 "kinds",
                                 "realm",
                                 "owner",
