@@ -164,6 +164,7 @@ final class EmbeddedFramework {
         long start = System.nanoTime();
         long lastActivationCheck = start;
         List<String> lastLogged = List.of();
+        long lastLoggedNanos = start;
         var readiness = new ReadyCheckEvaluator(context());
         var failureCheck = StartupFailureCheck.of(context());
         for (List<String> pending = readiness.unmetCondition();
@@ -178,9 +179,13 @@ final class EmbeddedFramework {
             if (late && !pending.equals(BUNDLES_STARTING)) {
                 whileLate.run();
             }
-            if (late && !pending.equals(lastLogged) && !pending.equals(BUNDLES_STARTING)) {
+            // A check that reports its progress changes with every poll.
+            boolean mayLog =
+                    System.nanoTime() - lastLoggedNanos > NOT_READY_WARNING_DELAY.toNanos();
+            if (mayLog && !pending.equals(lastLogged) && !pending.equals(BUNDLES_STARTING)) {
                 LOG.warn("Patchbay is not ready: {}", String.join("; ", pending));
                 lastLogged = pending;
+                lastLoggedNanos = System.nanoTime();
             }
             if (hasStopped(late ? SLOW_POLL_INTERVAL : POLL_INTERVAL)) {
                 return false;
