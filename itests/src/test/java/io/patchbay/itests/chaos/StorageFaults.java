@@ -229,7 +229,7 @@ final class StorageFaults {
             // A copy is read only once its queue is gone. Its directory ends with the owner's name.
             awaitWrites(NO_NODE);
             awaitRepair();
-            loseDisk(Integer.parseInt(file.toString().replaceAll(".*-n(\\d+)/.*", "$1")));
+            loseDisk(Integer.parseInt(file.toString().replaceAll(".*-n(\\d+)[.]replica/.*", "$1")));
         }
     }
 

@@ -8,6 +8,7 @@ import io.patchbay.bridge.queue.ReplicatedQueue;
 import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.support.journal.Range;
+import io.patchbay.support.journal.RangeSet;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,10 +107,15 @@ final class QueueReplicaStore implements AutoCloseable {
      */
     void acknowledge(QueueId id, ReplicatedQueue queue, long position, List<Range> missing)
             throws IOException {
-        if (position > queue.files().journal().start()) {
+        long start = queue.files().journal().start();
+        if (position > start) {
             rescue(id, queue.files(), position, missing);
             queue.files().markSkipped(missing, position);
             queue.acknowledge(position);
+            var consumed = new RangeSet();
+            consumed.add(start, position);
+            missing.forEach(range -> consumed.remove(range.start(), range.end()));
+            consumed.toList().forEach(queue.files().journal()::onConsumedElsewhere);
         }
     }
 

@@ -173,6 +173,25 @@ class QueueDurabilityTest {
         assertThat(cluster.received).containsExactly(1L, 2L, 4L, 5L, 3L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void countsDamageAsRepairedOnlyIfFollowerHasDeliveredIt(boolean isReplicaIntact)
+            throws IOException {
+        cluster.kill("n1");
+        damage("n1/queue" + SEGMENT, Fault.CORRUPT);
+        if (!isReplicaIntact) {
+            damage(REPLICA + SEGMENT, Fault.CORRUPT);
+        }
+        cluster.advanceSeconds(8);
+        long before = DamageReports.totals(DataOwner.Kind.QUEUE).repairedBytes();
+
+        cluster.start("n1");
+        cluster.advanceSeconds(2);
+
+        assertThat(DamageReports.totals(DataOwner.Kind.QUEUE).repairedBytes() > before)
+                .isEqualTo(isReplicaIntact);
+    }
+
     @Test
     void returningLeaderDeliversWhatFollowerSkipped() throws IOException {
         cluster.kill("n1");

@@ -313,13 +313,22 @@ public final class Journal implements AutoCloseable {
             holes.remove(record.position(), record.end());
             repairedBytes += damage.remove(record.position(), record.end());
         }
-        if (repairedBytes > 0) {
-            DamageReports.countRepair(owner, repairedBytes);
+        onRepaired(repairedBytes);
+        return missing;
+    }
+
+    /** Withdraws the report of damage in a range whose records were consumed from another copy. */
+    public void onConsumedElsewhere(Range range) {
+        onRepaired(damage.remove(range.start(), range.end()));
+    }
+
+    private void onRepaired(long bytes) {
+        if (bytes > 0) {
+            DamageReports.countRepair(owner, bytes);
             if (damage.bytes() == 0) {
                 DamageReports.resolve(folder);
             }
         }
-        return missing;
     }
 
     private boolean isMissing(JournalRecord record) {
