@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -45,13 +47,14 @@ final class StorageWorkload implements AutoCloseable {
     private static final String PADDING = "x".repeat(200);
     private static final int HISTORY_TOPICS = 4;
 
-    /** Below the number of retained events that one subscription receives. */
-    private static final int IDS_PER_RETAINED_PREFIX = 500;
+    /** Few enough for the answers to fit into the socket buffers. */
+    private static final int SUBSCRIPTIONS_PER_SESSION = 500;
 
     /** Stands for an event whose content has changed; no write has this ID. */
     private static final long CORRUPT = 0;
 
     private final Ledger ledger;
+    private final Queue<String> retainedTopics = new ConcurrentLinkedQueue<>();
     private final HttpServer destination;
     private final Set<Long> delivered = ConcurrentHashMap.newKeySet();
     private volatile boolean isDestinationUp;
@@ -157,7 +160,7 @@ final class StorageWorkload implements AutoCloseable {
         switch (kind) {
             case HISTORY -> publish(write, topicOf(write.id()));
             case QUEUE -> publish(write, QUEUE_TOPIC);
-            case RETAINED -> publish(write, retainedPrefixOf(write.id()) + write.id());
+            case RETAINED -> publish(write, addRetainedTopic(write.id()));
             case RECORD ->
                     resultOf(
                             call(
@@ -229,28 +232,40 @@ final class StorageWorkload implements AutoCloseable {
         }
     }
 
-    private static String retainedPrefixOf(long id) {
-        return RETAINED_PREFIX + id / IDS_PER_RETAINED_PREFIX + ".";
+    private String addRetainedTopic(long id) {
+        retainedTopics.add(RETAINED_PREFIX + id);
+        return RETAINED_PREFIX + id;
     }
 
     private Set<Long> readRetained(int node) throws IOException {
         var found = new HashSet<Long>();
-        for (long id = 0; id <= ledger.lastId(); id += IDS_PER_RETAINED_PREFIX) {
-            found.addAll(readRetained(node, retainedPrefixOf(id)));
+        List<String> topics = List.copyOf(retainedTopics);
+        for (int i = 0; i < topics.size(); i += SUBSCRIPTIONS_PER_SESSION) {
+            found.addAll(
+                    readRetained(
+                            node,
+                            topics.subList(
+                                    i, Math.min(topics.size(), i + SUBSCRIPTIONS_PER_SESSION))));
         }
         return found;
     }
 
-    /** Retained events arrive before the answer to the next request. */
-    private Set<Long> readRetained(int node, String prefix) throws IOException {
+    /**
+     * Unlike those of a pattern, a topic's retained event precedes the answer to the next request.
+     */
+    private Set<Long> readRetained(int node, List<String> topics) throws IOException {
         try (Client client = join(node)) {
-            client.request(Wamp.SUBSCRIBE, Map.of("match", "prefix", "get_retained", true), prefix);
+            for (String topic : topics) {
+                client.request(Wamp.SUBSCRIBE, Map.of("get_retained", true), topic);
+            }
             client.request(Wamp.UNSUBSCRIBE, client.expect(Wamp.SUBSCRIBED).get(2));
             var found = new HashSet<Long>();
             for (List<Object> message = client.receive();
-                    message != null && message.getFirst().equals(Wamp.EVENT);
+                    message != null
+                            && List.of(Wamp.EVENT, Wamp.SUBSCRIBED).contains(message.getFirst());
                     message = client.receive()) {
-                if (Caller.dict(message.get(3)).containsKey("retained")) {
+                if (message.getFirst().equals(Wamp.EVENT)
+                        && Caller.dict(message.get(3)).containsKey("retained")) {
                     found.add(idOf((String) Caller.list(message.get(4)).getFirst()));
                 }
             }
