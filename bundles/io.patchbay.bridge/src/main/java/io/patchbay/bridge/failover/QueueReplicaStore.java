@@ -112,16 +112,21 @@ final class QueueReplicaStore implements AutoCloseable {
             rescue(id, queue.files(), position, missing);
             queue.files().markSkipped(missing, position);
             queue.acknowledge(position);
-            var consumed = new RangeSet();
-            consumed.add(start, position);
-            missing.forEach(range -> consumed.remove(range.start(), range.end()));
-            consumed.toList().forEach(queue.files().journal()::onConsumedElsewhere);
+            resolveDamage(queue.files(), new Range(start, position), missing);
         }
+    }
+
+    private static void resolveDamage(QueueJournal files, Range superseded, List<Range> missing) {
+        var intact = new RangeSet();
+        intact.add(superseded.start(), superseded.end());
+        missing.forEach(range -> intact.remove(range.start(), range.end()));
+        intact.toList().forEach(files.journal()::onSuperseded);
     }
 
     /** Deletes a replica in favor of another copy, but keeps the records that it is missing. */
     void discard(QueueReplica replica, List<Range> missing) throws IOException {
         rescue(replica.queue, replica.outbox.files(), replica.outbox.end(), missing);
+        resolveDamage(replica.outbox.files(), new Range(0, replica.outbox.end()), missing);
         delete(replica);
     }
 

@@ -317,8 +317,8 @@ public final class Journal implements AutoCloseable {
         return missing;
     }
 
-    /** Withdraws the report of damage in a range whose records were consumed from another copy. */
-    public void onConsumedElsewhere(Range range) {
+    /** Withdraws the report of damage in a range that is given up in favor of an intact copy. */
+    public void onSuperseded(Range range) {
         onRepaired(damage.remove(range.start(), range.end()));
     }
 
