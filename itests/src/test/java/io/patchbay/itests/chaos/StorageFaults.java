@@ -432,7 +432,8 @@ final class StorageFaults {
 
     /** Returns a response of the admin listener, or throws if its status is an error. */
     private String get(int node, String path) throws IOException {
-        return hosts.get(node, "http://127.0.0.1:" + ADMIN_PORT + path);
+        String token = Files.readString(cluster.router(node).base().resolve("data/admin-token"));
+        return hosts.get(node, "http://127.0.0.1:" + ADMIN_PORT + path, token.strip());
     }
 
     private interface NodeCondition {

@@ -75,10 +75,10 @@ final class VirtualHosts implements AutoCloseable {
     }
 
     /** Sends a GET request from a host, and returns the body of a successful response. */
-    String get(int host, String url) throws IOException {
+    String get(int host, String url, String token) throws IOException {
         return run(
-                "ip netns exec %s curl -sS --fail-with-body --noproxy * -m 10 %s",
-                namespace(host), url);
+                "ip netns exec %s curl -sS --fail-with-body --noproxy * -m 10 --oauth2-bearer %s %s",
+                namespace(host), token, url);
     }
 
     InetSocketAddress address(int host, int port) {
