@@ -72,7 +72,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                                                 .thenApply(HistoryProcedures::describeLogs)),
                 onMaster(
                                 "history.purge",
-                                "Delete the events of a history rule on all nodes",
+                                "Delete the events of a history rule in the cluster",
                                 Parameter.required("realm", STRING),
                                 Parameter.required("uri", STRING),
                                 Parameter.keyword(

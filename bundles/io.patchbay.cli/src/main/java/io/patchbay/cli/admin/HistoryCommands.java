@@ -34,7 +34,7 @@ public final class HistoryCommands {
                 delete(
                                 "purge",
                                 "/realms/{realm}/history/{uri}",
-                                "Delete the events of a history rule on all nodes.")
+                                "Delete the events of a history rule in the cluster.")
                         .example("com.example. --match prefix --realm shop")
                         .query(
                                 "match",
