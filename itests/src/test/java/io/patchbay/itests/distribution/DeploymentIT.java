@@ -591,9 +591,11 @@ class DeploymentIT {
     private void rollOutBundle(Cli cli, RouterProcess first, RouterProcess second)
             throws Exception {
         Path upload = folder.resolve("upload.jar");
+        // Built once, because the timestamps in a jar are part of its checksum.
+        byte[] initial = jar("1", "work");
         for (RouterProcess node : List.of(first, second)) {
             Files.writeString(node.etc(CONFIG), "api.enabled = true\n");
-            Files.write(node.deployed(name), jar("1", "work"));
+            Files.write(node.deployed(name), initial);
             node.awaitLog("Installed bundle " + name);
             node.awaitLog(CONFIG);
         }
