@@ -30,6 +30,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * and the tests fail if an upgrade changes these fields.
  */
 final class FetchLimits {
+    private static final int ABORTED_TRANSACTION_BYTES = 48;
+
     private final int maxRecordBytes;
     private final long maxPollBytes;
     private final boolean skipsOversizedRecords;
@@ -97,7 +99,7 @@ final class FetchLimits {
                 bytes += records.buffer().array().length;
             }
             if (data.abortedTransactions() != null) {
-                bytes += (long) data.abortedTransactions().size() * ResponseLimit.VALUE_BYTES;
+                bytes += (long) data.abortedTransactions().size() * ABORTED_TRANSACTION_BYTES;
             }
         }
         return bytes;
@@ -182,7 +184,7 @@ final class FetchLimits {
         }
     }
 
-    static Object get(Object target, String name) {
+    private static Object get(Object target, String name) {
         try {
             return field(target.getClass(), name).get(target);
         } catch (ReflectiveOperationException e) {
@@ -190,7 +192,7 @@ final class FetchLimits {
         }
     }
 
-    static void set(Object target, String name, Object value) {
+    private static void set(Object target, String name, Object value) {
         try {
             field(target.getClass(), name).set(target, value);
         } catch (ReflectiveOperationException e) {

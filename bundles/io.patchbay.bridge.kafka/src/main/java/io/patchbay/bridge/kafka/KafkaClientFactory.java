@@ -13,9 +13,7 @@ final class KafkaClientFactory {
     static <T> T create(ResponseLimit limit, Supplier<T> factory) {
         ResponseLimit.CURRENT.set(limit);
         try {
-            T created = create(factory);
-            ConnectionLimit.install(created, limit);
-            return created;
+            return create(factory);
         } finally {
             ResponseLimit.CURRENT.remove();
         }

@@ -2,17 +2,14 @@ package io.patchbay.bridge.kafka;
 
 import io.patchbay.support.memory.MemoryPolicy;
 
-import org.apache.kafka.common.KafkaException;
-
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the responses that a Kafka client reads: the size of each, their sum over all brokers, and
- * the number of decoded values. Remembers why one was rejected, because the client only reconnects.
- * Thread-safe.
+ * Limits the responses that a Kafka client reads: the size of each, and their sum over all brokers.
+ * Remembers why one was rejected, because the client only reconnects. Thread-safe.
  *
  * <p>The limit belongs to a thread, and the threads that a client starts inherit it.
  */
@@ -22,16 +19,8 @@ public final class ResponseLimit {
 
     static final InheritableThreadLocal<ResponseLimit> CURRENT = new InheritableThreadLocal<>();
 
-    /** The estimated heap size of a decoded value, which can take one byte in a response. */
-    static final int VALUE_BYTES = 48;
-
-    static final int MAX_VALUES = MemoryPolicy.KAFKA_RECORD.intBytes() / VALUE_BYTES;
-
     /** The size of a response that has no records and little metadata, such as for SASL. */
     private static final int SMALL_BYTES = 64 * 1024;
-
-    /** The values that a thread has decoded. An array does not keep this bundle in memory. */
-    private static final ThreadLocal<int[]> VALUES = ThreadLocal.withInitial(() -> new int[1]);
 
     private final long maxBytes;
     private final LongSupplier bufferedBytes;
@@ -98,26 +87,8 @@ public final class ResponseLimit {
         }
     }
 
-    /**
-     * Restarts the count of the calling thread's values. A client reads from all its connections
-     * before it decodes, so responses that are in memory together share one count.
-     */
-    public static void resetValues() {
-        VALUES.get()[0] = 0;
-    }
-
-    /** Counts a decoded value, and throws if there are too many. */
-    public void chargeValue() {
-        if (++VALUES.get()[0] > MAX_VALUES) {
-            throw new KafkaException(
-                    recordError(
-                            "sent more than %d values at once; raise the heap size"
-                                    .formatted(MAX_VALUES)));
-        }
-    }
-
     /** Remembers what an endpoint did wrong, and returns the error. */
-    String recordError(String behavior) {
+    private String recordError(String behavior) {
         String cause = "a Kafka endpoint " + behavior;
         errorNanos = System.nanoTime();
         error = cause;

@@ -39,7 +39,7 @@ public final class NetworkReceive implements Receive {
 
     @Override
     public long readFrom(ScatteringByteChannel channel) throws IOException {
-        ResponseLimit.resetValues();
+
         long count = read(channel, prefix);
         if (prefix.hasRemaining()) {
             return count;

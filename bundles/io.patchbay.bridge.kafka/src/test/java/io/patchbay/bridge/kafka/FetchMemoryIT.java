@@ -3,34 +3,21 @@ package io.patchbay.bridge.kafka;
 import static io.patchbay.bridge.kafka.FakeKafkaCluster.TOPIC;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.config.ConfigReader;
-import io.patchbay.net.outbound.OutboundService;
-
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Phaser;
@@ -40,66 +27,12 @@ import java.util.stream.IntStream;
 
 /** Tests responses that are each within the size limit, but would together fill the heap. */
 @Timeout(120)
-class HostileBrokerIT {
+class FetchMemoryIT {
     private static final int BROKERS = 30;
     private static final int RECORD_BYTES = 500_000;
     private static final int MAX_RESPONSE_BYTES = 2 * RECORD_BYTES;
 
     private final FetchLimits limits = new FetchLimits(MAX_RESPONSE_BYTES, RECORD_BYTES, true);
-
-    @ParameterizedTest
-    @ValueSource(strings = {"elements", "tagged fields"})
-    void rejectsResponseWithTooManyValues(String kind) throws Exception {
-        try (var cluster = new FakeKafkaCluster(1)) {
-            MetadataResponseData metadata = cluster.metadata();
-            MetadataResponseTopic topic = metadata.topics().find(TOPIC);
-            MetadataResponsePartition partition = topic.partitions().getFirst();
-            // Each list stays within the client's own limits.
-            for (int i = 0; i < 1000; i++) {
-                if (kind.equals("elements")) {
-                    partition.isrNodes().add(i);
-                } else {
-                    partition.unknownTaggedFields().add(new RawTaggedField(i, new byte[0]));
-                }
-            }
-            int valuesPerItem = kind.equals("elements") ? 1 : 3;
-            int count = ResponseLimit.MAX_VALUES / 1000 / valuesPerItem + 1;
-            topic.setPartitions(Collections.nCopies(count, partition));
-            cluster.answer(ApiKeys.METADATA, request -> metadata);
-            Map<String, Object> settings = Map.of("endpoints", cluster.endpoint());
-
-            try (var connection =
-                    new KafkaConnector(OutboundService.standalone())
-                            .open("test", ConfigReader.of(settings))) {
-                await().atMost(Duration.ofMinutes(1))
-                        .until(
-                                () ->
-                                        connection
-                                                .currentError()
-                                                .orElse("")
-                                                .contains("values at once"));
-            }
-        }
-    }
-
-    @Test
-    void limitsConnectionsToTheBrokersThatMetadataNames() throws Exception {
-        int brokers = ConnectionLimit.MAX_CONNECTIONS + 1;
-        var limit = ResponseLimit.forMetadata();
-        try (var cluster = new FakeKafkaCluster(brokers)) {
-            cluster.answer(ApiKeys.DESCRIBE_LOG_DIRS, request -> new DescribeLogDirsResponseData());
-            Map<String, Object> config = Map.of("bootstrap.servers", cluster.endpoint());
-            Admin admin = KafkaClientFactory.create(limit, () -> Admin.create(config));
-            try {
-                admin.describeLogDirs(IntStream.range(0, brokers).boxed().toList());
-
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> limit.recentError().orElse("").contains("brokers to connect"));
-            } finally {
-                admin.close(Duration.ZERO);
-            }
-        }
-    }
 
     @Test
     void buffersResponsesOfManyBrokersWithinOneBudget() throws Exception {

@@ -1,5 +1,0 @@
-/** Replaces one class of the embedded Kafka client, which follows it on the bundle class path. */
-@NullMarked
-package org.apache.kafka.common.protocol;
-
-import org.jspecify.annotations.NullMarked;
