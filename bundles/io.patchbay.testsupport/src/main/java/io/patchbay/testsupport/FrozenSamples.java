@@ -132,18 +132,9 @@ public record FrozenSamples(String protocol) {
     }
 
     private Path file(int version) {
-        return projectRoot().resolve(DIRECTORY).resolve("v" + version).resolve(protocol + ".txt");
-    }
-
-    /** Returns the root of the source tree, which is above each module's working directory. */
-    public static Path projectRoot() {
-        Path directory = Path.of("").toAbsolutePath();
-        while (directory != null && !Files.isDirectory(directory.resolve(DIRECTORY))) {
-            directory = directory.getParent();
-        }
-        if (directory == null) {
-            throw new AssertionError(DIRECTORY + " is not above the working directory");
-        }
-        return directory;
+        return SourceTree.root()
+                .resolve(DIRECTORY)
+                .resolve("v" + version)
+                .resolve(protocol + ".txt");
     }
 }

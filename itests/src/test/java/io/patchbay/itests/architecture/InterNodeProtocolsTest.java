@@ -7,11 +7,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.RendezvousHash;
 import io.patchbay.testsupport.FrozenSamples;
+import io.patchbay.testsupport.SourceTree;
 
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Enumerates what nodes of different releases must agree on. One version covers all of it. */
 class InterNodeProtocolsTest {
@@ -64,35 +63,13 @@ class InterNodeProtocolsTest {
 
     private static List<String> channelProtocols() throws IOException {
         var names = new ArrayList<String>();
-        for (Path file : mainSources()) {
+        for (Path file : SourceTree.sources("main")) {
             CHANNEL_PROTOCOL
                     .matcher(Files.readString(file))
                     .results()
                     .forEach(match -> names.add(match.group(1)));
         }
         return names;
-    }
-
-    static List<Path> mainSources() throws IOException {
-        var files = new ArrayList<Path>();
-        try (DirectoryStream<Path> bundles =
-                Files.newDirectoryStream(
-                        FrozenSamples.projectRoot().resolve("bundles"), "io.patchbay.*")) {
-            for (Path bundle : bundles) {
-                files.addAll(mainSources(bundle));
-            }
-        }
-        return files;
-    }
-
-    private static List<Path> mainSources(Path bundle) throws IOException {
-        Path sources = bundle.resolve("src/main/java");
-        if (!Files.isDirectory(sources)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.walk(sources)) {
-            return files.filter(file -> file.toString().endsWith(".java")).toList();
-        }
     }
 
     /** The election has no messages: each node computes the owner of a task by itself. */

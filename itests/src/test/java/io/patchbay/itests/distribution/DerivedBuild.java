@@ -2,7 +2,7 @@ package io.patchbay.itests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testsupport.FrozenSamples;
+import io.patchbay.testsupport.SourceTree;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class DerivedBuild {
      */
     DerivedBuild edit(String bundle, String type, String... edits) throws IOException {
         String name = "io.patchbay." + bundle;
-        Path sources = FrozenSamples.projectRoot().resolve("bundles/" + name + "/src/main/java");
+        Path sources = SourceTree.module(name).resolve("src/main/java");
         Path original = sources.resolve(name.replace('.', '/')).resolve(type + ".java");
         String source = Files.readString(original);
         for (int i = 0; i < edits.length; i += 2) {

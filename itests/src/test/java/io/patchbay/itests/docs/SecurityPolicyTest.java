@@ -2,6 +2,8 @@ package io.patchbay.itests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.testsupport.SourceTree;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -10,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Checks that the claims of SECURITY.md have tests, and those about the shipped files. */
 class SecurityPolicyTest {
@@ -83,17 +84,8 @@ class SecurityPolicyTest {
     }
 
     private static List<Path> testSources() throws IOException {
-        var sources = new ArrayList<Path>();
-        try (Stream<Path> bundles = Files.list(ROOT.resolve("bundles"))) {
-            for (Path module : Stream.concat(bundles, Stream.of(Path.of("."))).toList()) {
-                Path directory = module.resolve("src/test/java");
-                if (Files.isDirectory(directory)) {
-                    try (Stream<Path> files = Files.walk(directory)) {
-                        files.forEach(sources::add);
-                    }
-                }
-            }
-        }
+        var sources = new ArrayList<>(SourceTree.sources("test"));
+        sources.addAll(SourceTree.sources(ROOT.resolve("itests"), "test"));
         return sources;
     }
 }

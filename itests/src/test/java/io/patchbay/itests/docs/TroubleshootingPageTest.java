@@ -2,16 +2,16 @@ package io.patchbay.itests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.testsupport.SourceTree;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Checks that the messages in {@code docs/guides/troubleshooting.md} exist in the sources. */
 class TroubleshootingPageTest {
@@ -57,17 +57,7 @@ class TroubleshootingPageTest {
     /** Returns the source lines from their first quote on, with concatenated literals joined. */
     private static List<String> linesWithStrings() throws IOException {
         var files = new ArrayList<>(List.of(ROOT.resolve("distribution/src/main/bin/patchbay")));
-        try (DirectoryStream<Path> bundles =
-                Files.newDirectoryStream(ROOT.resolve("bundles"), "io.patchbay.*")) {
-            for (Path bundle : bundles) {
-                Path sources = bundle.resolve("src/main/java");
-                if (Files.isDirectory(sources)) {
-                    try (Stream<Path> paths = Files.walk(sources)) {
-                        paths.filter(path -> path.toString().endsWith(".java")).forEach(files::add);
-                    }
-                }
-            }
-        }
+        files.addAll(SourceTree.sources("main"));
         var lines = new ArrayList<String>();
         for (Path file : files) {
             CONCATENATION
