@@ -46,7 +46,7 @@
     <!-- Fail on Error Prone's errors and on the warnings that usually indicate bugs. -->
     <errorprone.options>-XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:CatchAndPrintStackTrace:WARN -Xep:ClassCanBeStatic:WARN -Xep:DefaultCharset:WARN -Xep:DoubleCheckedLocking:WARN -Xep:EmptyCatch:WARN -Xep:FallThrough:WARN -Xep:IntLongMath:WARN -Xep:MissingBraces:WARN -Xep:MissingOverride:WARN -Xep:NarrowCalculation:WARN -Xep:NonAtomicVolatileUpdate:WARN -Xep:OperatorPrecedence:WARN -Xep:SynchronizeOnNonFinalField:WARN -Xep:UnusedMethod:WARN -Xep:UnusedVariable:WARN -Xep:WaitNotInLoop:WARN</errorprone.options>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <commonmark.version>0.33.0</commonmark.version>
     <assertj.version>3.27.7</assertj.version>
     <avro.version>1.12.2</avro.version>
@@ -54,7 +54,7 @@
     <bnd.version>7.3.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
-    <nimbus.oidc.version>11.39</nimbus.oidc.version>
+    <nimbus.oidc.version>11.39.1</nimbus.oidc.version>
     <checkstyle.version>11.1.0</checkstyle.version>
     <errorprone.version>2.52.0</errorprone.version>
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
@@ -75,11 +75,11 @@
     <mcp.version>2.2.0</mcp.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.1</junit.version>
+    <junit.version>5.14.5</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <logback.version>1.5.38</logback.version>
     <msgpack.version>0.9.12</msgpack.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <tcnative.version>2.0.86.Final</tcnative.version>
     <nullaway.version>0.14.0</nullaway.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
@@ -89,12 +89,12 @@
     <osgi.service.component.version>1.5.1</osgi.service.component.version>
     <paho.version>1.2.5</paho.version>
     <pax.exam.version>4.14.0</pax.exam.version>
-    <pax.url.version>2.6.14</pax.url.version>
+    <pax.url.version>2.6.17</pax.url.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <reactor.version>3.8.8</reactor.version>
+    <reactor.version>3.8.10</reactor.version>
     <scalecube.version>2.7.10</scalecube.version>
     <slf4j.version>2.0.20</slf4j.version>
     <stringprep.version>2.2</stringprep.version>
@@ -177,7 +177,7 @@
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.fileinstall</artifactId><version>${felix.fileinstall.version}</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.scr</artifactId><version>${felix.scr.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><version>1.10.0</version></dependency>
-      <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.resource</artifactId><version>1.0.0</version></dependency>
+      <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.resource</artifactId><version>1.0.1</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component</artifactId><version>${osgi.service.component.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.log</artifactId><version>1.5.0</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.promise</artifactId><version>${osgi.promise.version}</version></dependency>
@@ -190,10 +190,7 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${tcnative.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson-annotations.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>${msgpack.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
@@ -209,7 +206,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>org.webjars</groupId><artifactId>bootstrap</artifactId><version>5.3.3</version></dependency>
+      <dependency><groupId>org.webjars</groupId><artifactId>bootstrap</artifactId><version>5.3.8</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>bootstrap-icons</artifactId><version>1.11.3</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><version>3.2.1</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
@@ -226,9 +223,9 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><version>${paho.version}</version></dependency>
       <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.client.mqttv3</artifactId><version>${paho.version}</version></dependency>
-      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.7</version></dependency>
-      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.11.2</version></dependency>
-      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-17</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.12</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.11.4</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-29</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
@@ -273,7 +270,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.3</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>0.27.0</version></plugin>
         <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version></plugin>
         <plugin>
