@@ -157,12 +157,17 @@ if [ "$large_mb" -gt 0 ]; then
     fill "$synced" "$work_dir/router/data/eventlog/*"
     fill "$jetstream" "$work_dir/nats/jetstream/*/streams/large"
     sync # otherwise the writeback of JetStream's files delays Patchbay's fsync
-    for server in "$synced" "$jetstream"; do
-        for round in $(seq "$rounds"); do
-            plan "$round" "$seconds" "$large_publish" "$server" "${large_load[@]}"
+    {
+        # First, because JetStream miscounts the remaining events if it evicts during a replay.
+        for server in "$synced" "$jetstream"; do
+            plan 1 0 "$large_replay" "$server" replay --topic large --match prefix
         done
-        plan 1 0 "$large_replay" "$server" replay --topic large --match prefix
-    done | run_plan
+        for server in "$synced" "$jetstream"; do
+            for round in $(seq "$rounds"); do
+                plan "$round" "$seconds" "$large_publish" "$server" "${large_load[@]}"
+            done
+        done
+    } | run_plan
 fi
 driver report "$results"
 
