@@ -4,4 +4,8 @@ import io.patchbay.core.AcrossNodes;
 
 /** The subscribers are on a different node than the session with the testaments. */
 @AcrossNodes
-class TestamentAcrossNodesTest extends TestamentTest {}
+class TestamentAcrossNodesTest extends TestamentTest {
+    /** Not repeated here: it tests a local loop, and each addition would replicate all others. */
+    @Override
+    void publishesTheLargestNumberOfTestaments() {}
+}
