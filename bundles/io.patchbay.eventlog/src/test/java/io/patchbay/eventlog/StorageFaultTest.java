@@ -474,18 +474,17 @@ class StorageFaultTest {
     }
 
     @Test
-    void recoversOnceUnreadableSegmentIsDeleted() throws IOException {
+    void repairsUnreadableSegment() throws IOException {
         startCluster(2, 1000, 1 << 20);
         publish(a, 20, 10_000);
         Path segment = a.segments().getFirst();
         Files.delete(segment);
-        Files.createDirectory(segment); // can be opened, but not read
+        Files.createSymbolicLink(segment, root); // can be opened, but not read
+        long before = incidents();
         cluster.advance(Duration.ofSeconds(30));
-        assertThat(await(a.service.statusOf(cluster.log.realm())).getFirst().error())
-                .contains(segment.toString());
+        a.unlink(b);
 
-        Files.delete(segment);
-        cluster.advance(Duration.ofSeconds(6));
+        assertThat(incidents()).isGreaterThan(before);
         assertThat(drain(a)).isEqualTo(new Drained(20, 0));
     }
 }

@@ -219,6 +219,14 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
             files.onChange();
             return false;
         }
+        if (awaitsRepair && journal.isUnreadable(position)) {
+            // Skipping would delete events that the next attempt may be able to read.
+            long segment =
+                    journal.segmentStarts().stream()
+                            .filter(it -> it <= position)
+                            .reduce(0L, Math::max);
+            throw new IOException("cannot read segment %016x in %s".formatted(segment, directory));
+        }
         files.markSkipped(List.of(new Range(position, hole.end())), hole.end());
         reader.seek(hole.end());
         inFlight.skipTo(hole.end());

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.bridge.failover.SimulatedCluster.Member;
 import io.patchbay.bridge.mapping.MappingData;
@@ -328,5 +329,24 @@ class QueueDurabilityTest {
 
         awaitReady("n3");
         assertThat(node("n2").replicationStatus().replicaBytes().get("n1")).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repairsUnreadableSegmentButNeverSkipsIt(boolean hasFollower) throws IOException {
+        damage("n1/queue" + SEGMENT, Fault.DELETE);
+        Files.createSymbolicLink(directory.resolve("n1/queue" + SEGMENT), directory);
+        if (!hasFollower) {
+            cluster.kill("n2");
+        }
+        cluster.advanceSeconds(20);
+
+        if (hasFollower) {
+            node("n1").publish(6);
+            drain("n1");
+            assertThat(cluster.received).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+        } else {
+            assertThatThrownBy(() -> drain("n1")).hasMessageContaining("cannot read");
+        }
     }
 }

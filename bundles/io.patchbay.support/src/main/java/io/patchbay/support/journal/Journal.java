@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -47,6 +50,7 @@ public final class Journal implements AutoCloseable {
     private static final int MIN_RECLAIM_BYTES = 64 << 10;
     private static final int MAX_IDLE_BUFFER_BYTES = 16 << 10;
     private static final int VERIFY_BYTES = 64 << 10;
+    private static final int PAGE_BYTES = 4096;
     private static final String SUFFIX = ".log";
     private static final Pattern SEGMENT_NAME = Pattern.compile("[0-7][0-9a-f]{15}\\.log");
 
@@ -63,6 +67,12 @@ public final class Journal implements AutoCloseable {
 
     /** The reported holes that were not repaired, including those that have been deleted since. */
     private final RangeSet damage = new RangeSet();
+
+    /** The start positions of the segments in which a read has failed. */
+    private final Set<Long> unreadableSegments = ConcurrentHashMap.newKeySet();
+
+    /** Keeps a commit from writing to a file that a repair is replacing. */
+    private final Object replacementLock = new Object();
 
     private final AtomicLong holesFound = new AtomicLong();
 
@@ -197,6 +207,11 @@ public final class Journal implements AutoCloseable {
             while (reader.next() != null) {
                 validEnd = reader.position();
             }
+        }
+        if (isUnreadable(validEnd)) {
+            isEndUncertain = true;
+            markDamaged(validEnd, end); // not truncated, because the error may pass
+            return;
         }
         isEndUncertain |= !isPartialRecord(validEnd);
         activeSegment.truncate(validEnd - activeSegmentStart);
@@ -342,6 +357,9 @@ public final class Journal implements AutoCloseable {
     private void overwrite(Map.Entry<Long, Path> segment, List<JournalRecord> records)
             throws IOException {
         restoreDirectory();
+        if (isUnreadable(segment.getKey()) && Files.exists(segment.getValue())) {
+            replaceFile(segment.getKey(), segment.getValue());
+        }
         var encoded = new ByteSink();
         Disk.Lease operation = disk.beginOperation();
         try (operation;
@@ -355,6 +373,53 @@ public final class Journal implements AutoCloseable {
             setSegmentSize(segment.getKey(), file.size());
         }
         PrivateFiles.syncDirectory(folder);
+    }
+
+    /** Moves a segment to a new file, because writing a part of an unreadable page fails too. */
+    private void replaceFile(long segment, Path path) throws IOException {
+        synchronized (replacementLock) {
+            if (segment == segments.lastKey()) {
+                isActiveSegmentDamaged = true;
+            }
+            try (var source = FileChannel.open(path, READ)) {
+                PrivateFiles.writeAtomically(path, target -> copy(segment, source, target));
+            }
+            unreadableSegments.remove(segment);
+        }
+    }
+
+    private void copy(long segment, FileChannel source, FileChannel target) throws IOException {
+        var bytes = ByteBuffer.allocate(VERIFY_BYTES);
+        while (target.position() < source.size()
+                && read(segment, source, bytes.clear(), target.position()) > 0) {
+            target.write(bytes.flip());
+        }
+    }
+
+    /** Reads from a segment. An unreadable page yields zeros, so only its records become a hole. */
+    int read(long segment, FileChannel file, ByteBuffer target, long offset) throws IOException {
+        int pageBytes = (int) Math.min(target.remaining(), PAGE_BYTES - offset % PAGE_BYTES);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            Disk.Lease operation = disk.beginOperation();
+            try (operation) {
+                return file.read(target, offset);
+            } catch (ClosedChannelException e) {
+                throw e; // an interrupt says nothing about the disk
+            } catch (IOException e) {
+                target.limit(target.position() + pageBytes); // a later page may be the cause
+            }
+        }
+        unreadableSegments.add(segment);
+        target.put(new byte[pageBytes]);
+        return pageBytes;
+    }
+
+    /**
+     * Returns whether a read has failed in the segment of a position. Its holes may then be gone
+     * when the journal is opened again. Any thread may call it.
+     */
+    public boolean isUnreadable(long position) {
+        return unreadableSegments.contains(segmentAt(position).getKey());
     }
 
     private static void write(FileChannel file, ByteSink source, long offset) throws IOException {
@@ -446,10 +511,12 @@ public final class Journal implements AutoCloseable {
                 writeMark(true);
                 hasSkippedAhead = false;
             }
-            if (needsNewSegment()) {
-                startSegment();
+            synchronized (replacementLock) {
+                if (needsNewSegment()) {
+                    startSegment();
+                }
+                write(activeSegment, batch, end - activeSegmentStart);
             }
-            write(activeSegment, batch, end - activeSegmentStart);
             setSegmentSize(activeSegmentStart, end - activeSegmentStart + batch.length());
             if (isSynced) {
                 activeSegment.force(false);
@@ -597,6 +664,7 @@ public final class Journal implements AutoCloseable {
             while (hasSegmentBefore(start)) {
                 Map.Entry<Long, Path> oldest = segments.pollFirstEntry();
                 setSegmentSize(oldest.getKey(), 0);
+                unreadableSegments.remove(oldest.getKey());
                 Files.deleteIfExists(oldest.getValue());
             }
         }

@@ -226,13 +226,7 @@ public final class JournalReader implements AutoCloseable {
             return -1;
         }
         target.limit((int) Math.min(target.limit(), target.position() + available));
-        Disk.Lease operation = journal.disk().beginOperation();
-        try (operation) {
-            return channel.read(target, from - segmentStart);
-        } catch (IOException e) {
-            Path file = journal.segmentAt(segmentStart).getValue();
-            throw new IOException("cannot read " + file + ": " + e, e);
-        }
+        return journal.read(segmentStart, channel, target, from - segmentStart);
     }
 
     @Override
