@@ -405,8 +405,8 @@ public final class RecordTransaction implements RecordView {
         }
 
         @Override
-        public String lastRestoreId() {
-            return base.lastRestoreId();
+        public String historyId() {
+            return base.historyId();
         }
 
         @Override

@@ -254,8 +254,8 @@ record RecordWriter(
             return Math.max(name.generation(), highestChildGeneration(id).orElse(0));
         }
         if (origin == WriteOrigin.USER && id.map().equals(RecordId.REALMS)) {
-            // A restore may have removed a namesake without a marker, whose logs and queues remain.
-            return name.generation() + (stored.lastRestoreId().hashCode() & Integer.MAX_VALUE);
+            // A namesake may have vanished without a marker, while its logs and queues remain.
+            return name.generation() + (stored.historyId().hashCode() & Integer.MAX_VALUE);
         }
         return name.generation();
     }

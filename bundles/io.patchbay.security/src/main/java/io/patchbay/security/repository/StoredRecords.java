@@ -24,8 +24,8 @@ interface StoredRecords {
     /** Returns the IDs of a map's corrupt records. */
     Set<RecordId> corruptIds(String map);
 
-    /** See {@link Store#lastRestoreId}. Empty if no restore is known. */
-    default String lastRestoreId() {
+    /** Returns an ID that changes when a restore or a new store may have removed records. */
+    default String historyId() {
         return "";
     }
 
@@ -56,8 +56,8 @@ interface StoredRecords {
             }
 
             @Override
-            public String lastRestoreId() {
-                return store.lastRestoreId().orElse("");
+            public String historyId() {
+                return store.clusterId() + store.lastRestoreId().orElse("");
             }
 
             @Override

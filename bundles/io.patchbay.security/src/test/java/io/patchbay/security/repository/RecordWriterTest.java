@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.security.merge.RecordEnvelope;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Proxy;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +19,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 class RecordWriterTest {
-    private record EmptyRecords(String lastRestoreId) implements StoredRecords {
+    private record EmptyRecords(String historyId) implements StoredRecords {
         @Override
         public Optional<byte[]> read(RecordId id) {
             return Optional.empty();
@@ -48,5 +50,23 @@ class RecordWriterTest {
                 .isNotEqualTo(createRealm("", WriteOrigin.USER));
         assertThat(createRealm("restored", WriteOrigin.FILE))
                 .isEqualTo(createRealm("", WriteOrigin.FILE));
+    }
+
+    private static String historyOfCluster(String id) {
+        Map<String, Object> results = Map.of("clusterId", id, "lastRestoreId", Optional.of(""));
+        var store =
+                (Store)
+                        Proxy.newProxyInstance(
+                                Store.class.getClassLoader(),
+                                new Class<?>[] {Store.class},
+                                (self, method, arguments) -> results.get(method.getName()));
+        return StoredRecords.of(store).historyId();
+    }
+
+    @Test
+    void realmOfNewStoreDiffersFromItsNamesake() {
+        assertThat(createRealm(historyOfCluster("new"), WriteOrigin.USER))
+                .isNotEqualTo(createRealm(historyOfCluster("old"), WriteOrigin.USER))
+                .isNotEqualTo(createRealm(historyOfCluster("old"), WriteOrigin.FILE));
     }
 }

@@ -162,6 +162,11 @@ public interface Store {
         return Optional.of("");
     }
 
+    /** Returns an ID that all nodes share, and that changes if all their stores are deleted. */
+    default String clusterId() {
+        return "";
+    }
+
     /**
      * Returns whether this store has caught up with a reachable node at least once since their
      * current connection was opened.

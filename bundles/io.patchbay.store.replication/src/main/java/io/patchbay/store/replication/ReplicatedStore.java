@@ -235,6 +235,11 @@ final class ReplicatedStore implements Store {
     }
 
     @Override
+    public String clusterId() {
+        return identity.claim().id();
+    }
+
+    @Override
     public boolean isSyncedWith(String node) {
         return isSynced.test(node);
     }
