@@ -65,6 +65,7 @@ import java.util.stream.IntStream;
 /** Tests adding, updating and removing mappings, with real queues and an in-memory broker. */
 class LinkAndMappingManagerTest {
     private static final FormatLookup NO_FORMATS = name -> Optional.empty();
+    private static final String DATA_ID = "orders@7bf439fe";
     private static final String TOPIC = "com.example.orders";
 
     @TempDir Path directory;
@@ -273,7 +274,7 @@ class LinkAndMappingManagerTest {
 
     @Test
     void mappingThatFailsToStartRejectsEventsUntilRemoved() throws Exception {
-        Files.writeString(directory.resolve("orders"), "not a directory");
+        Files.writeString(directory.resolve(DATA_ID), "not a directory");
 
         apply(ordersMapping("exact", TOPIC, ""));
         assertThat(realm.publish(TOPIC, 1)).isCompletedExceptionally();
@@ -293,7 +294,7 @@ class LinkAndMappingManagerTest {
 
     @Test
     void keepsUnreadableQueueWhenMappingIsRemoved() throws Exception {
-        Path queue = directory.resolve("orders/queue");
+        Path queue = directory.resolve(DATA_ID + "/queue");
         Files.createDirectories(queue.getParent());
         Files.writeString(queue, "no folder");
         apply(ordersMapping("exact", TOPIC, ""));
@@ -325,7 +326,7 @@ class LinkAndMappingManagerTest {
         realm.publish(TOPIC, 2).join();
         assertThat(awaitRecords(1)).containsExactly("2");
         apply();
-        assertThat(directory.resolve("orders")).doesNotExist();
+        assertThat(directory.resolve(DATA_ID)).doesNotExist();
     }
 
     @Test
@@ -597,7 +598,7 @@ class LinkAndMappingManagerTest {
         apply(mapping);
 
         assertThat(awaitRecords(1)).containsExactly("event 2");
-        assertThat(bridges.context().data().catalog().ids(true)).containsExactly("orders");
+        assertThat(bridges.context().data().catalog().ids(true)).containsExactly(DATA_ID);
         realm.generation = 0;
         bridges.sweepData();
         assertThat(awaitRecords(1)).containsExactly("event 1");
@@ -633,5 +634,21 @@ class LinkAndMappingManagerTest {
         bridges.reportFailingLinks();
         return NodeHealth.problems().stream()
                 .anyMatch(problem -> problem.message().contains("former queue"));
+    }
+
+    @Test
+    void detachesQueueWhileMappingIsInAnotherRealm() throws Exception {
+        MappingSpec mapping = ordersMapping("exact", TOPIC, "");
+        apply(mapping.withPaused(true));
+        realm.publish(TOPIC, 1).join();
+        var moved = new HashMap<>(mapping.json());
+        moved.put("match", Map.of("realm", "other", "topic", TOPIC));
+
+        apply(MappingSpec.read(moved));
+        realm.publish(TOPIC, 2).join();
+        assertThat(awaitRecords(1)).containsExactly("2");
+
+        apply(mapping);
+        assertThat(awaitRecords(1)).containsExactly("1");
     }
 }

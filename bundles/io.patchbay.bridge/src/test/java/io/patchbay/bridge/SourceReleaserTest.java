@@ -52,6 +52,7 @@ import java.util.function.BooleanSupplier;
 
 /** Tests what happens to the sessions at an in-memory broker when their mappings change. */
 class SourceReleaserTest {
+    private static final String DATA_ID = "in@7bf439fe";
     private static final FormatLookup NO_FORMATS = name -> Optional.empty();
     private static final LinkSpec LINK =
             new LinkSpec(
@@ -128,7 +129,7 @@ class SourceReleaserTest {
         bridges.apply(List.of(), List.of());
 
         pollUntil(() -> calls.contains("release in-0 with hunter2") && !isReleasing());
-        assertThat(directory.resolve("in")).doesNotExist();
+        assertThat(directory.resolve(DATA_ID)).doesNotExist();
         bridges.saveSourceState();
         assertThat(directory.resolve("_sources.json")).content().doesNotContain("in-0");
     }
@@ -141,13 +142,13 @@ class SourceReleaserTest {
                 .deadLetters
                 .add(List.of(DeadLetter.of("invalid", new byte[1])));
         QueueReplicator replicator = bridges.context().replicator();
-        assertThat(replicator.status("in/dead-letters").unreplicatedBytes()).isPositive();
+        assertThat(replicator.status(DATA_ID + "/dead-letters").unreplicatedBytes()).isPositive();
         releaseFailures.set(Integer.MAX_VALUE);
 
         apply();
 
         pollUntil(this::isReleasing);
-        assertThat(replicator.status("in/dead-letters").unreplicatedBytes()).isZero();
+        assertThat(replicator.status(DATA_ID + "/dead-letters").unreplicatedBytes()).isZero();
     }
 
     private static LinkSpec linkAt(String address) {

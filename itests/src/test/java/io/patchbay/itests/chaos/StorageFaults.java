@@ -46,8 +46,8 @@ final class StorageFaults {
     private enum Target {
         STORE("store/store\\.db(-wal)?"),
         LOG("eventlog/.*\\.log"),
-        QUEUE("bridge/" + StorageWorkload.MAPPING + "/queue/.*\\.log"),
-        COPY("bridge/_replicas/" + StorageWorkload.MAPPING + "/.*\\.log");
+        QUEUE("bridge/" + StorageWorkload.MAPPING + "@[^/]+/queue/.*\\.log"),
+        COPY("bridge/_replicas/" + StorageWorkload.MAPPING + "@[^/]+/.*\\.log");
 
         private final String files;
 

@@ -4,13 +4,16 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.journal.DataCatalog;
 import io.patchbay.support.journal.DataOwner;
 import io.patchbay.wamp.Uri;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Assigns queues, their copies and dead letters to mappings. The key of a mapping's data is its
- * name, with {@code @} and the generation of its realm unless that is 0. Thread-safe.
+ * name, a hash of its realm's URI, and the realm's generation unless that is 0, joined by
+ * {@code @}. Thread-safe.
  */
 public final class MappingData {
     private final LocalSessions sessions;
@@ -83,14 +87,19 @@ public final class MappingData {
     public String idOf(MappingSpec spec) {
         return catalog.currentId(
                 keyInRealm(spec)
-                        .or(() -> Optional.ofNullable(keys.get(spec.name())))
-                        .orElseGet(() -> keyWithoutRealm(spec.name())));
+                        .or(() -> Optional.ofNullable(keys.get(baseKey(spec))))
+                        .orElseGet(() -> keyWithoutRealm(baseKey(spec))));
+    }
+
+    private static String baseKey(MappingSpec spec) {
+        byte[] hash = Hashes.sha256(spec.realm().getBytes(StandardCharsets.UTF_8));
+        return spec.name() + "@" + HexFormat.of().formatHex(hash, 0, 4);
     }
 
     private Optional<String> keyInRealm(MappingSpec spec) {
         OptionalLong generation = sessions.generation(Uri.of(spec.realm()));
         return generation.stream()
-                .mapToObj(it -> it == 0 ? spec.name() : spec.name() + "@" + it)
+                .mapToObj(it -> it == 0 ? baseKey(spec) : baseKey(spec) + "@" + it)
                 .findAny();
     }
 
@@ -118,7 +127,7 @@ public final class MappingData {
     /** Attaches the data of a mapping that is about to open it, and returns its ID. */
     String attach(MappingSpec spec) {
         String id = idOf(spec);
-        keys.put(spec.name(), DataCatalog.keyOf(id));
+        keys.put(baseKey(spec), DataCatalog.keyOf(id));
         catalog.attach(id, spec.realm(), spec.name());
         return id;
     }

@@ -285,7 +285,7 @@ public final class NodeCommands {
                                 "deadline",
                                 "purged=is_purged"),
                 delete("purge", "/detached_data/{id}", "Delete detached data on all nodes.")
-                        .example("bridge.orders")
+                        .example("bridge.orders@dbbf3d86")
                         .confirm("Delete {id} on all nodes?")
                         .done("Purged {id}."));
     }
