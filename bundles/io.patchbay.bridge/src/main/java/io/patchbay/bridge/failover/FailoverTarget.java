@@ -14,6 +14,9 @@ public interface FailoverTarget {
     /**
      * Appends events to the local queue. The stage completes when they are durable and fails if the
      * queue lacks capacity.
+     *
+     * @param isUrgent whether their node will not return. The events get a second copy only through
+     *     this queue, so its size limit does not apply
      */
-    CompletionStage<Void> takeOver(List<QueuedEvent> events);
+    CompletionStage<Void> takeOver(List<QueuedEvent> events, boolean isUrgent);
 }

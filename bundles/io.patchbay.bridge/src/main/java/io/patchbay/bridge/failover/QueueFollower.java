@@ -41,7 +41,8 @@ record QueueFollower(
     @FunctionalInterface
     interface Importer {
         /** The stage completes with the number of entries when they are durable. */
-        CompletionStage<Integer> takeOver(OutboxReplica source, List<JournalRecord> records)
+        CompletionStage<Integer> takeOver(
+                OutboxReplica source, List<JournalRecord> records, boolean isUrgent)
                 throws IOException;
     }
 
@@ -224,7 +225,11 @@ record QueueFollower(
             if (batch.records().isEmpty()) {
                 acknowledge(replica, batch);
             } else {
-                CompletionStage<Integer> stored = failoverTarget.takeOver(source, batch.records());
+                CompletionStage<Integer> stored =
+                        failoverTarget.takeOver(
+                                source,
+                                batch.records(),
+                                replica.isOrphan || replica.isLeaderReplaced);
                 replica.isTransferring = true;
                 stored.whenCompleteAsync(
                         (count, e) -> {

@@ -180,9 +180,9 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         return register(
                 mapping,
                 outbox,
-                (source, records) -> {
+                (source, records, isUrgent) -> {
                     List<QueuedEvent> events = source.toEvents(records, codec);
-                    return target.takeOver(events).thenApply(done -> events.size());
+                    return target.takeOver(events, isUrgent).thenApply(done -> events.size());
                 });
     }
 
@@ -191,7 +191,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         return register(
                 mapping + QueueId.DEAD_LETTERS,
                 deadLetters,
-                (source, records) -> {
+                (source, records, isUrgent) -> {
                     List<DeadLetter> batch = source.toDeadLetters(records);
                     deadLetters.addFromQueue(batch);
                     return CompletableFuture.completedStage(batch.size());
@@ -204,8 +204,8 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         var localQueue =
                 new ReplicationHandle(
                         leader,
-                        (source, records) ->
-                                importer.takeOver(source, records)
+                        (source, records, isUrgent) ->
+                                importer.takeOver(source, records, isUrgent)
                                         .whenCompleteAsync(
                                                 (count, e) -> leader.onTakeover(), loop));
         if (isEnabled && !queue.files().follower().isEmpty()) {

@@ -138,16 +138,18 @@ public final class OutboundMapping extends RunningMapping {
     }
 
     /**
-     * Enqueues events from a failed node, reserving half of the queue capacity for local
-     * publishers.
+     * Enqueues events from a failed node, reserving half of the queue capacity for local publishers
+     * unless it is urgent.
      */
-    private CompletionStage<Void> takeOver(List<QueuedEvent> events) {
-        Outbox currentOutbox = outbox;
-        if (currentOutbox == null || currentOutbox.bytes() > spec().queue().bytesMax() / 2) {
+    private CompletionStage<Void> takeOver(List<QueuedEvent> events, boolean isUrgent) {
+        OutboxWriter.Worker worker = activeWorker;
+        if (worker == null
+                || !(outbox instanceof DurableOutbox queue)
+                || (!isUrgent && queue.bytes() > spec().queue().bytesMax() / 2)) {
             return CompletableFuture.failedFuture(
                     new IOException("the queue is not open or is more than half full"));
         }
-        return enqueue(events).thenRun(() -> stats.takenOver.add(events.size()));
+        return worker.takeOver(queue, events).thenRun(() -> stats.takenOver.add(events.size()));
     }
 
     private CompletableFuture<Void> enqueue(List<QueuedEvent> events) {

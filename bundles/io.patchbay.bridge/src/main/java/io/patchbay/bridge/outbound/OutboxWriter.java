@@ -285,6 +285,38 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             return hasFailed;
         }
 
+        /**
+         * Writes the events of another node on the calling thread, regardless of the size limit.
+         * The worker's thread may be waiting for capacity.
+         */
+        synchronized CompletionStage<Void> takeOver(DurableOutbox queue, List<QueuedEvent> events) {
+            if (queue != outbox || hasFailed || shouldStop()) {
+                return CompletableFuture.failedStage(new IOException("the queue is not open"));
+            }
+            Disk.Lease space =
+                    queue.tryReserve(events.stream().mapToLong(QueuedEvent::memoryBytes).sum());
+            if (space == null) {
+                return CompletableFuture.failedStage(new IOException(queue.refuse(events.size())));
+            }
+            try (space) {
+                CompletionStage<Void> replicated = append(events);
+                stats.received.add(events.size());
+                return replicated;
+            } catch (IOException | RuntimeException e) {
+                hasFailed = true;
+                stats.recordError("failed to write to the queue: " + e);
+                return CompletableFuture.failedStage(e);
+            } finally {
+                onWrite.run();
+            }
+        }
+
+        private synchronized CompletionStage<Void> append(List<QueuedEvent> events)
+                throws IOException {
+            outbox.add(events);
+            return whenReplicated.get();
+        }
+
         private void run() {
             try {
                 boolean isLast = false;
@@ -352,12 +384,13 @@ public final class OutboxWriter implements EventTaps.TapHandler {
                 boolean hasCapacity = ensureCapacity(batch);
                 Disk.Lease space = hasCapacity ? reserveSpace(batch) : null;
                 if (space != null) {
+                    CompletionStage<Void> replicated;
                     try (space) {
-                        outbox.add(batch.events);
+                        replicated = append(batch.events);
                     }
                     release(batch);
                     writeError = "";
-                    whenReplicated.get().whenComplete((done, failure) -> batch.complete(failure));
+                    replicated.whenComplete((done, failure) -> batch.complete(failure));
                 } else if (!isInbound) {
                     String reason =
                             hasCapacity && outbox instanceof DurableOutbox durable
@@ -409,7 +442,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             return space;
         }
 
-        private void freeSpace(DurableOutbox durable) throws IOException {
+        private synchronized void freeSpace(DurableOutbox durable) throws IOException {
             int expired = 1;
             while (expired > 0
                     && durable.size() > 0
@@ -440,6 +473,11 @@ public final class OutboxWriter implements EventTaps.TapHandler {
 
         private boolean ensureCapacity(Batch batch) throws IOException, InterruptedException {
             long maxBytes = outbox.capacity(limits.maxBytes());
+            if (outbox instanceof DurableOutbox
+                    && limits.overflowPolicy() == OverflowPolicy.DROP_OLDEST) {
+                // One event must not displace all that a takeover has added beyond the limit.
+                maxBytes = Math.max(maxBytes, outbox.bytes());
+            }
             while (outbox.bytes() + batch.bytes > maxBytes && outbox.size() > 0) {
                 boolean isExpired = limits.policy().isExpired(outbox.oldestTimestamp());
                 int expired = isExpired ? outbox.dropOldest(1) : 0;
@@ -480,9 +518,11 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         /** Stops the worker and blocks until it has written or rejected its last batch. */
         @Override
         public void close() {
-            synchronized (OutboxWriter.this) {
-                isStopping = true;
-                OutboxWriter.this.notifyAll();
+            synchronized (this) { // waits for a takeover
+                synchronized (OutboxWriter.this) {
+                    isStopping = true;
+                    OutboxWriter.this.notifyAll();
+                }
             }
             try {
                 thread.join();

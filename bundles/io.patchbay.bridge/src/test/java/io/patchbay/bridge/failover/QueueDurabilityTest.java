@@ -349,4 +349,20 @@ class QueueDurabilityTest {
             assertThatThrownBy(() -> drain("n1")).hasMessageContaining("cannot read");
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n3"})
+    void halfFullQueueTakesOverOnlyFromReplacedNode(String replacement) throws IOException {
+        node("n2").isHalfFull = true;
+        cluster.kill("n1");
+        cluster.advanceSeconds(10);
+        assertThat(node("n2").replicationStatus().replicaBytes().get("n1")).isPositive();
+
+        cluster.wipeDisk("n1");
+        cluster.start(replacement);
+        awaitReady(replacement);
+        drain("n2");
+
+        assertThat(cluster.received).isEqualTo(EVENTS);
+    }
 }

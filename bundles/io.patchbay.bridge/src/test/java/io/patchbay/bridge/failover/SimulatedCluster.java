@@ -61,6 +61,7 @@ final class SimulatedCluster {
         private final DurableOutbox outbox;
         private final QueueReplicator.ReplicationHandle replication;
         private boolean isFull;
+        boolean isHalfFull;
         final DeadLetterQueue deadLetters;
 
         private Member(String name) throws IOException {
@@ -82,8 +83,8 @@ final class SimulatedCluster {
             replicator.replicate(MAPPING, deadLetters);
         }
 
-        private CompletableFuture<Void> takeOver(List<QueuedEvent> events) {
-            if (isFull) {
+        private CompletableFuture<Void> takeOver(List<QueuedEvent> events, boolean isUrgent) {
+            if (isFull || (isHalfFull && !isUrgent)) {
                 return CompletableFuture.failedFuture(new IOException("full"));
             }
             try {

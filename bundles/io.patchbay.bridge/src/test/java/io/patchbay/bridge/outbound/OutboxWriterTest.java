@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -269,5 +270,22 @@ class OutboxWriterTest {
             assertThat(stats.droppedFull.sum()).isEqualTo(1);
             assertThat(worker.hasFailed()).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keepsEventsThatWereTakenOverBeyondLimit(OverflowPolicy policy) {
+        OutboxWriter writer = createWriter(policy);
+        var event = new QueuedEvent(TOPIC, 1, 1, Dict.EMPTY, Payload.of("x".repeat(1000)));
+        try (OutboxWriter.Worker worker =
+                writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
+            for (int i = 0; i < 2; i++) {
+                assertThat(worker.takeOver((DurableOutbox) outbox, Collections.nCopies(20, event)))
+                        .isCompleted();
+                publish(writer, 2);
+            }
+        }
+
+        assertThat(outbox.size()).isGreaterThan(35);
     }
 }
