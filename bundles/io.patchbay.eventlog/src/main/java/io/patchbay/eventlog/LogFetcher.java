@@ -5,6 +5,7 @@ import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.support.health.CatchUpGate;
+import io.patchbay.support.journal.Range;
 
 import org.jspecify.annotations.Nullable;
 
@@ -197,10 +198,28 @@ final class LogFetcher {
                         .map(stream -> new Copy(stream.id(), stream.end(), stream.isSealed()))
                         .toList();
         source.fetch =
-                new Fetch(storage.key(), peer.nextFetchId(), isUrgent, connected, copies, holes);
+                new Fetch(
+                        storage.key(),
+                        peer.nextFetchId(),
+                        isUrgent,
+                        connected,
+                        copies,
+                        holes,
+                        unconfirmedOf(peer));
         source.fetchedAtNanos = now;
         source.isOutdated = false;
         peer.send(source.fetch);
+    }
+
+    private List<Hole> unconfirmedOf(Peer peer) {
+        var spans = new ArrayList<Hole>();
+        for (LogStream stream : storage.streamsOf(peer.origin()).values()) {
+            Range span = stream.spanOfHoles();
+            if (span != null) {
+                spans.add(new Hole(stream.id(), span));
+            }
+        }
+        return spans;
     }
 
     private List<Hole> someHoles() {

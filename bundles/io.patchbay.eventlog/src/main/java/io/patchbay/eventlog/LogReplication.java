@@ -3,9 +3,11 @@ package io.patchbay.eventlog;
 import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
+import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.journal.Range;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +43,9 @@ final class LogReplication {
     /** Whether publications fail at once, until another node knows that this one writes again. */
     private boolean isIsolated;
 
+    /** Where the previous batch has ended. */
+    private @Nullable Copy batched;
+
     private static final class PeerState {
         /** The latest request. */
         long fetchId;
@@ -57,6 +62,16 @@ final class LogReplication {
         @Nullable Copy missed;
 
         List<Copy> confirmed = List.of();
+        List<Hole> holes = List.of();
+
+        boolean has(Batch batch) {
+            return has(batch.stream, batch.end)
+                    && holes.stream()
+                            .noneMatch(
+                                    hole ->
+                                            hole.stream().equals(batch.stream)
+                                                    && batch.overlaps(hole.range()));
+        }
 
         boolean has(StreamId stream, long end) {
             return confirmed.stream().anyMatch(copy -> isAtLeast(copy, stream, end));
@@ -70,12 +85,17 @@ final class LogReplication {
         }
     }
 
-    /** Publications that were committed together, and end at an offset of a stream. */
+    /** Publications that were committed together, and their offsets in a stream. */
     private record Batch(
             StreamId stream,
+            long start,
             long end,
             long deadlineNanos,
-            List<CompletableFuture<Void>> publications) {}
+            List<CompletableFuture<Void>> publications) {
+        boolean overlaps(Range range) {
+            return range.start() < end && start < range.end();
+        }
+    }
 
     LogReplication(LogId id, LogStorage storage, LogContext context, LogCounters counters) {
         this.id = id;
@@ -100,7 +120,10 @@ final class LogReplication {
     void awaitConfirmation(List<CompletableFuture<Void>> publications) {
         long deadline =
                 context.loop().nanoTime() + context.settings().get().replicationTimeout().toNanos();
-        unconfirmed.add(new Batch(storage.own().id(), storage.own().end(), deadline, publications));
+        LogStream own = storage.own();
+        long start = batched != null && batched.stream().equals(own.id()) ? batched.end() : 0;
+        batched = new Copy(own.id(), own.end(), false);
+        unconfirmed.add(new Batch(own.id(), start, own.end(), deadline, publications));
     }
 
     /** Answers requests, and acknowledges publications. Requires a commit. */
@@ -121,11 +144,12 @@ final class LogReplication {
     }
 
     private boolean isKnownToWrite() {
-        return context.nodes().members().isEmpty() || copiesOf(storage.own().id(), 0) > 0;
+        return context.nodes().members().isEmpty()
+                || peers.values().stream().anyMatch(peer -> peer.has(storage.own().id(), 0));
     }
 
-    private long copiesOf(StreamId stream, long end) {
-        return peers.values().stream().filter(peer -> peer.has(stream, end)).count();
+    private long copiesOf(Batch batch) {
+        return peers.values().stream().filter(peer -> peer.has(batch)).count();
     }
 
     private void respond(Peer peer, PeerState state) throws IOException {
@@ -137,6 +161,7 @@ final class LogReplication {
             storage.beginEpochAfterLoss();
         }
         state.confirmed = fetch.copies();
+        state.holes = fetch.unconfirmed();
         long now = context.loop().nanoTime();
         if (state.fetchId != fetch.id()) {
             state.fetchId = fetch.id();
@@ -182,14 +207,14 @@ final class LogReplication {
     private boolean mustWait(Batch batch) {
         Nodes nodes = context.nodes();
         int others = nodes.isConnecting() ? nodes.reachable().size() : peers.size();
-        if (others > 0 && copiesOf(batch.stream, batch.end) >= Math.ceilDiv(others, 2)) {
+        if (others > 0 && copiesOf(batch) >= Math.ceilDiv(others, 2)) {
             return false;
         }
         boolean isOverdue = context.loop().nanoTime() - batch.deadlineNanos >= 0;
         boolean mustWait = nodes.isConnecting() || (storage.isHandedOver() && !isIsolated);
         for (Map.Entry<Peer, PeerState> peer : peers.entrySet()) {
             PeerState state = peer.getValue();
-            if (state.missed != null || state.has(batch.stream, batch.end)) {
+            if (state.missed != null || state.has(batch)) {
                 continue;
             }
             mustWait = true;
@@ -207,9 +232,15 @@ final class LogReplication {
     }
 
     private void acknowledge(Batch batch) {
-        if (!context.nodes().members().isEmpty() && copiesOf(batch.stream, batch.end) == 0) {
+        if (!context.nodes().members().isEmpty() && copiesOf(batch) == 0) {
             if (storage.isHandedOver()) {
                 refuse(batch);
+                return;
+            }
+            Range hole = storage.own().holeAfter(batch.start);
+            if (hole != null && batch.stream.equals(storage.own().id()) && batch.overlaps(hole)) {
+                WampException error = Errors.unavailable("the only copy of the event is damaged");
+                batch.publications.forEach(publication -> publication.completeExceptionally(error));
                 return;
             }
             counters.unreplicated += batch.publications.size();

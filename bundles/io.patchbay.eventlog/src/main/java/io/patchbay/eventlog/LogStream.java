@@ -279,6 +279,12 @@ final class LogStream implements AutoCloseable {
         }
     }
 
+    /** Returns a range that covers all holes that no eviction explains, or {@code null}. */
+    @Nullable Range spanOfHoles() {
+        Range first = holeAfter(evictedElsewhere);
+        return first == null ? null : new Range(first.start(), holes().getLast().end());
+    }
+
     List<Range> holes() {
         return journal.holes();
     }

@@ -35,6 +35,8 @@ sealed interface ReplicationMessage {
      * @param connectedOrigins the nodes from which the sender fetches their current streams
      * @param copies the streams that the sender has
      * @param holes what the sender lacks within them
+     * @param unconfirmed spans the holes of each of the receiver's streams. Unlike those, it is
+     *     part of every request
      */
     record Fetch(
             long log,
@@ -42,7 +44,8 @@ sealed interface ReplicationMessage {
             boolean isUrgent,
             List<Long> connectedOrigins,
             List<Copy> copies,
-            List<Hole> holes)
+            List<Hole> holes,
+            List<Hole> unconfirmed)
             implements ReplicationMessage {}
 
     /** The state of a stream on the sender of a {@link Fetch}. */
@@ -87,6 +90,7 @@ sealed interface ReplicationMessage {
                 writeList(sink, fetch.connectedOrigins, sink::putLong);
                 writeList(sink, fetch.copies, copy -> write(sink, copy));
                 writeList(sink, fetch.holes, hole -> write(sink, hole));
+                writeList(sink, fetch.unconfirmed, hole -> write(sink, hole));
             }
             case Records records -> {
                 sink.put(RECORDS, log());
@@ -151,6 +155,7 @@ sealed interface ReplicationMessage {
                             readList(
                                     in,
                                     () -> new Copy(readStream(in), in.getLong(), in.get() != 0)),
+                            readList(in, () -> readHole(in)),
                             readList(in, () -> readHole(in)));
             case RECORDS ->
                     new Records(

@@ -360,7 +360,16 @@ class EventLogServiceTest {
                         .orElseThrow();
 
         var neverSent = new Copy(stream, 50, false);
-        a.receive(new Fetch(Keys.ofLog(LOG), 1, true, List.of(), List.of(neverSent), List.of()), b);
+        a.receive(
+                new Fetch(
+                        Keys.ofLog(LOG),
+                        1,
+                        true,
+                        List.of(),
+                        List.of(neverSent),
+                        List.of(),
+                        List.of()),
+                b);
         cluster.heal();
 
         assertThat(readUntilGap(a, start)).containsExactly(1L, 2L);

@@ -47,7 +47,8 @@ class ReplicationCompatibilityTest extends ClusterCodecContract {
                                 true,
                                 List.of(2L),
                                 List.of(new Copy(STREAM, 3, false)),
-                                List.of(new Hole(STREAM, new Range(1, 2))))
+                                List.of(new Hole(STREAM, new Range(1, 2))),
+                                List.of())
                         .encode(),
                 "receipt",
                 new Receipt(LOG, 1).encode(),

@@ -487,4 +487,23 @@ class StorageFaultTest {
         assertThat(incidents()).isGreaterThan(before);
         assertThat(drain(a)).isEqualTo(new Drained(20, 0));
     }
+
+    @Test
+    void doesNotCountNodeThatHasSkippedEvent() throws IOException {
+        startCluster(2, 1000, 1 << 20);
+        a.stall(b);
+        CompletableFuture<Void> sent = a.publish(1, new byte[1]);
+        cluster.settle();
+        CompletableFuture<Void> skipped = a.publish(2, new byte[10_000]);
+        cluster.settle();
+        FileFault.FLIP_BIT.apply(a.segments().getLast());
+
+        cluster.heal();
+        assertThat(sent).isCompleted();
+        assertThat(skipped).isNotDone();
+
+        cluster.advance(Duration.ofSeconds(6));
+        assertThat(skipped).isCompletedExceptionally();
+        publish(a, 1, 1);
+    }
 }
