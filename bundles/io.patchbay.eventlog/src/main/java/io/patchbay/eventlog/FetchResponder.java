@@ -70,7 +70,8 @@ final class FetchResponder {
                 addTail(stream);
             }
         }
-        return new Records(fetch.log(), fetch.id(), remainingBytes, chunks);
+        long remaining = remainingBytes == 0 && storage.isNew() ? Records.NEW_COPY : remainingBytes;
+        return new Records(fetch.log(), fetch.id(), remaining, chunks);
     }
 
     private NavigableMap<Long, Copy> copiesOf(StreamId id) {

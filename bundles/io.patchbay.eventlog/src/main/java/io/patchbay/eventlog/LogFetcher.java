@@ -67,6 +67,9 @@ final class LogFetcher {
         /** Whether it has ever been synced over this channel. */
         boolean wasSynced;
 
+        /** Whether the peer was waiting for a copy itself when it last had no more to send. */
+        boolean isNew;
+
         /** Whether the request predates the last {@link LogFetcher#resync}. */
         boolean isOutdated;
 
@@ -144,6 +147,7 @@ final class LogFetcher {
             source.isUnavailable = false;
             source.isSynced = true;
             source.wasSynced = true;
+            source.isNew = records.remainingBytes() == Records.NEW_COPY;
         }
     }
 
@@ -253,8 +257,26 @@ final class LogFetcher {
         return isSynced() && hasSyncedSource() && unavailableNodes().isEmpty();
     }
 
+    /** At a start, new copies count only once no member is left that may have an older one. */
     private boolean hasSyncedSource() {
-        return sources.values().stream().anyMatch(source -> source.isSynced);
+        return sources.values().stream()
+                .anyMatch(
+                        source ->
+                                source.isSynced
+                                        && (!source.isNew || !isStarting || hasAskedAllMembers()));
+    }
+
+    private boolean hasAskedAllMembers() {
+        Nodes nodes = context.nodes();
+        return sources.values().stream().allMatch(source -> source.isSynced)
+                && (nodes.unreachable().isEmpty()
+                        || (nodes.reachable().containsAll(nodes.members()) && !expectsChannel()));
+    }
+
+    /** A reachable node that opens no channel in time may not have this bundle. */
+    private boolean expectsChannel() {
+        return !context.nodes().reachable().isEmpty()
+                && context.loop().nanoTime() - openedAtNanos < CatchUpGate.TIMEOUT.toNanos();
     }
 
     /**
@@ -264,12 +286,7 @@ final class LogFetcher {
         if (!storage.isNew() || hasSyncedSource() || context.nodes().members().isEmpty()) {
             return false;
         }
-        // A reachable node that opens no channel in time may not have this bundle.
-        boolean expectsChannel =
-                !context.nodes().reachable().isEmpty()
-                        && context.loop().nanoTime() - openedAtNanos
-                                < CatchUpGate.TIMEOUT.toNanos();
-        return hasSeenBacklog || (isStarting && (expectsChannel || !sources.isEmpty()));
+        return hasSeenBacklog || (isStarting && (expectsChannel() || !sources.isEmpty()));
     }
 
     /** Returns whether a reader should wait at a hole, instead of getting a gap. */

@@ -178,7 +178,7 @@ final class LogReplication {
         }
         long ownTarget = Math.min(state.ownTarget, storage.own().end());
         Records response = new FetchResponder(storage, fetch, peer, ownTarget).respond();
-        boolean isComplete = response.remainingBytes() == 0;
+        boolean isComplete = response.remainingBytes() <= 0;
         state.ownTarget = fetch.isUrgent() && !isComplete ? ownTarget : Long.MAX_VALUE;
         state.needsWindow = !isComplete && !peer.isWindowOpen() && response.bytes() == 0;
         // A peer without disk space keeps fetching, but discards the responses.

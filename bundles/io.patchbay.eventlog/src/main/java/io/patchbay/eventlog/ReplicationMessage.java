@@ -57,12 +57,15 @@ sealed interface ReplicationMessage {
     /**
      * The response to a {@link Fetch}.
      *
-     * @param remainingBytes how much more the sender has, or {@link #UNAVAILABLE}
+     * @param remainingBytes how much more the sender has, {@link #UNAVAILABLE} or {@link #NEW_COPY}
      */
     record Records(long log, long id, long remainingBytes, List<Chunk> chunks)
             implements ReplicationMessage {
         /** States that the sender cannot access its copy. */
         static final long UNAVAILABLE = -1;
+
+        /** States that the sender has no more, but has started empty and not caught up yet. */
+        static final long NEW_COPY = -2;
 
         /** Returns the size of the content of the chunks. */
         long bytes() {

@@ -506,4 +506,27 @@ class StorageFaultTest {
         assertThat(skipped).isCompletedExceptionally();
         publish(a, 1, 1);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replacedNodesWaitForRemainingMember(boolean isRemoved) {
+        startCluster(3, 1000, 1 << 20);
+        publish(a, 3, 1);
+        List<SimulatedNode> replaced = cluster.nodes.subList(1, 3);
+        replaced.forEach(SimulatedNode::loseDisk);
+        replaced.forEach(SimulatedNode::start);
+        b.link(replaced.getFirst());
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(replaced).noneMatch(SimulatedNode::isReady);
+
+        if (isRemoved) {
+            cluster.removedNodes.add(a.name);
+        } else {
+            cluster.heal();
+        }
+        cluster.advance(Duration.ofSeconds(2));
+
+        assertThat(replaced).allMatch(SimulatedNode::isReady);
+        assertThat(drain(b).events).isEqualTo(isRemoved ? 0 : 3);
+    }
 }
