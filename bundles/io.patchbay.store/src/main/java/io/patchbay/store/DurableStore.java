@@ -64,6 +64,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private final List<RecordObserver> observers = new CopyOnWriteArrayList<>();
     private final StoreCounters counters = new StoreCounters();
     private final ProblemReporter problems = new ProblemReporter();
+    private final CompletableFuture<Void> repairWarning = new CompletableFuture<>();
     private final BackupRunner backups = new BackupRunner(counters);
     private final Thread thread = new Thread(this::run, "patchbay-store");
 
@@ -153,6 +154,15 @@ final class DurableStore implements LocalStore, AutoCloseable {
             onDiskFailure(e);
         }
         damage = Optional.empty();
+        // No node can tell whether the lost commits had been replicated.
+        problems.raise(
+                ProblemKind.STORE_REPAIRED,
+                PROBLEM_SUBJECT,
+                "the store in %s was repaired at %s; changes that had reached no other node are lost"
+                        .formatted(settings.directory(), Instant.now()));
+        repairWarning
+                .completeOnTimeout(null, 1, TimeUnit.DAYS)
+                .thenRun(() -> problems.clear(ProblemKind.STORE_REPAIRED, PROBLEM_SUBJECT));
         DamageReports.resolve(settings.directory());
         return true;
     }
@@ -645,6 +655,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 interrupted = true;
             }
         }
+        repairWarning.cancel(false);
         problems.close();
         if (interrupted) {
             Thread.currentThread().interrupt();

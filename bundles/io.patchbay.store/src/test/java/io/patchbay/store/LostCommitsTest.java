@@ -121,6 +121,10 @@ class LostCommitsTest {
             put(store, "copied");
             store.completeRepair().toCompletableFuture().join();
             put(store, "later");
+            assertThat(NodeHealth.problems())
+                    .filteredOn(problem -> problem.message().contains(directory.toString()))
+                    .extracting(problem -> problem.kind().label())
+                    .containsExactly("store_repaired");
         }
 
         assertThat(hasProblem()).isFalse();

@@ -56,6 +56,10 @@ public enum ProblemKind {
     DATA_DETACHED(
             Severity.WARNING,
             "restore its rule, mapping or realm, or purge it; see 'patchbay detached list'"),
+    /** A repair of the store may have lost changes. Subject: {@code store}. */
+    STORE_REPAIRED(
+            Severity.WARNING,
+            "check the latest changes that were made on this node, above all revocations"),
 
     /** The stored records of a realm have used most of their quota. Subject: the realm. */
     RECORD_QUOTA_LOW(
