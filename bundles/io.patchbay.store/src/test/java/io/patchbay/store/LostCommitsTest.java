@@ -12,9 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -158,6 +160,18 @@ class LostCommitsTest {
         Files.move(base.resolve("lost"), directory.resolve("store.db"));
 
         assertIntact("first", "second");
+    }
+
+    @Test
+    void salvagePrintsLostCommits() throws IOException {
+        inject(Fault.LOG_TRUNCATED);
+        var output = new ByteArrayOutputStream();
+        var out = new PrintStream(output);
+
+        new StoreTool(out, out).run(List.of("salvage", directory.toString()));
+
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("3 were acknowledged, but only 2 remain");
     }
 
     private boolean hasProblem() {

@@ -12,16 +12,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Starts and stops a router in the background by running {@code bin/patchbay run}. */
 record RouterProcess(Environment environment, LocalInstance instance) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
     private static final int LOG_TAIL_LINES = 20;
+    private static final Pattern STORE_DAMAGE =
+            Pattern.compile(
+                    "Found damage in store |^\\W*(A cluster node repairs|To .*patchbay store )");
 
     /**
      * Returns a builder for {@code bin/patchbay} that uses this process's Java and the
@@ -76,11 +82,15 @@ record RouterProcess(Environment environment, LocalInstance instance) {
     /** Waits until the router is ready. After a timeout it keeps running. */
     Process awaitReady(Process process) throws IOException, InterruptedException {
         long seconds = timeout("PATCHBAY_START_TIMEOUT_S");
+        var printed = new HashSet<String>();
         boolean hasEnded =
                 await(
                         "Starting the router",
                         seconds,
-                        () -> instance.isReady() || !process.isAlive());
+                        () -> {
+                            printStoreDamage(printed);
+                            return instance.isReady() || !process.isAlive();
+                        });
         if (hasEnded && process.isAlive()) {
             return process;
         }
@@ -97,6 +107,18 @@ record RouterProcess(Environment environment, LocalInstance instance) {
         throw CommandException.failure(
                 "process %d is running but not ready after %d s; the full log is in %s"
                         .formatted(process.pid(), seconds, console()));
+    }
+
+    /** The wait continues, because another node may repair the store. */
+    private void printStoreDamage(Set<String> printed) {
+        try {
+            readConsole().stream()
+                    .filter(STORE_DAMAGE.asPredicate())
+                    .filter(printed::add)
+                    .forEach(environment.terminal()::info);
+        } catch (IOException expectedDuringRotation) {
+            // The next poll reads the new file.
+        }
     }
 
     List<String> readConsole() throws IOException {

@@ -9,6 +9,9 @@ import java.nio.file.Path;
 public final class CorruptStoreException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    /** The problem without the recovery options. */
+    final String problem;
+
     CorruptStoreException(Path directory, String problem) {
         super(
                 """
@@ -17,5 +20,6 @@ public final class CorruptStoreException extends RuntimeException {
                 To accept the loss, which may undo revocations:  bin/patchbay store salvage %1$s
                 To restore a backup:  bin/patchbay store restore %1$s BACKUP"""
                         .formatted(directory, problem));
+        this.problem = problem;
     }
 }

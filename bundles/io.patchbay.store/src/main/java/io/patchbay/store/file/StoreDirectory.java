@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -167,7 +168,7 @@ public final class StoreDirectory implements Closeable {
     /**
      * Visits every readable record, including corrupt ones.
      *
-     * @return a description of each part that cannot be read
+     * @return a description of each part that cannot be read, and of lost commits
      */
     public List<String> salvage(Consumer<StoredRecord> visitor) throws IOException {
         if (file.toFile().length() == 0) {
@@ -176,7 +177,15 @@ public final class StoreDirectory implements Closeable {
         if (!Files.isReadable(file) || !Files.isWritable(file)) {
             throw new IOException(file + " must be readable and writable");
         }
-        return Database.salvage(file, visitor);
+        var problems = new ArrayList<>(Database.salvage(file, visitor));
+        try (Database database = Database.open(file)) {
+            verifyCommits(database);
+        } catch (CorruptStoreException e) {
+            problems.add("the store was corrupt: " + e.problem);
+        } catch (IOException e) {
+            problems.add("cannot tell whether commits are lost: " + e.getMessage());
+        }
+        return problems;
     }
 
     /**
