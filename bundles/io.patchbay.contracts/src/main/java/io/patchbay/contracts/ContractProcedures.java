@@ -58,7 +58,11 @@ final class ContractProcedures {
                             "validation")
                     .optional(
                             OBJECT.describedAs("Schemas to which all entries can refer."),
-                            Schemas.DEFS);
+                            Schemas.DEFS)
+                    .optional(
+                            STRING.list()
+                                    .describedAs("The values of `pattern` that are not enforced."),
+                            InterfaceDocument.UNCHECKED_PATTERNS);
 
     static final Schema CONTRACT =
             ENTRY.extend("Contract")

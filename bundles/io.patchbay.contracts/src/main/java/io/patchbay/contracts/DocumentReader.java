@@ -6,6 +6,7 @@ import io.patchbay.api.contract.Contract;
 import io.patchbay.api.contract.Contract.Kind;
 import io.patchbay.api.contract.PayloadSchema;
 import io.patchbay.api.schema.JsonSchema;
+import io.patchbay.api.schema.ParsedSchema;
 import io.patchbay.api.schema.SchemaCompiler;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -18,12 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Parses one interface document, in Bondy's format with some additions. Not thread-safe. */
 final class DocumentReader {
@@ -39,7 +42,7 @@ final class DocumentReader {
     enum Origin {
         /** Everything is checked. */
         OPERATOR,
-        /** It may have the keys of a newer release. Only the schemas in use are compiled. */
+        /** It may have the keys of a newer release. */
         STORE
     }
 
@@ -48,7 +51,10 @@ final class DocumentReader {
     private final Map<String, Object> json;
     private final ConfigReader root;
     private final String id;
-    private final Map<String, Object> definitions;
+    private final SchemaCompiler.Parser parser;
+
+    /** The schemas of the entries, by their paths in the document. */
+    private final Map<String, ParsedSchema> parsed = new HashMap<>();
 
     /** The schemas that stay compiled. The compiler shares equal ones. */
     private final Set<Map<String, Object>> validated = new HashSet<>();
@@ -61,7 +67,14 @@ final class DocumentReader {
         this.json = json;
         this.root = ConfigReader.of("document", json);
         this.id = root.get("id").asString();
-        this.definitions = root.get(Schemas.DEFS).asMap();
+        Set<String> uncheckedPatterns =
+                root
+                        .get(InterfaceDocument.UNCHECKED_PATTERNS)
+                        .optionalItems("an array of patterns")
+                        .stream()
+                        .map(ConfigReader::asString)
+                        .collect(Collectors.toSet());
+        this.parser = compiler.newParser(root.get(Schemas.DEFS).asMap(), uncheckedPatterns);
     }
 
     /**
@@ -203,7 +216,9 @@ final class DocumentReader {
             throw json.invalid("type", "\"" + type + "\", which holds all these arguments");
         }
         try {
-            return Schemas.selfContained(schema, definitions);
+            ParsedSchema result = parser.parse(schema);
+            parsed.put(json.path(), result);
+            return result.normalized();
         } catch (IllegalArgumentException e) {
             throw json.error("is invalid, expected " + e.getMessage());
         }
@@ -211,18 +226,16 @@ final class DocumentReader {
 
     private @Nullable PayloadValidator validator(
             ConfigReader item, String prefix, PayloadSchema payload, Validation mode) {
-        if (!payload.isDescribed() || (mode == Validation.OFF && origin == Origin.STORE)) {
+        if (!payload.isDescribed() || mode == Validation.OFF) {
             return null;
         }
-        if (mode != Validation.OFF && origin == Origin.OPERATOR) {
+        if (origin == Origin.OPERATOR) {
             charge(item, Schemas.args(payload));
             charge(item, Schemas.kwargs(payload));
         }
-        var validator =
-                new PayloadValidator(
-                        compile(item.get(prefix + "args_schema"), Schemas.args(payload)),
-                        compile(item.get(prefix + "kwargs_schema"), Schemas.kwargs(payload)));
-        return mode == Validation.OFF ? null : validator;
+        return new PayloadValidator(
+                compile(item.get(prefix + "args_schema"), Schemas.args(payload)),
+                compile(item.get(prefix + "kwargs_schema"), Schemas.kwargs(payload)));
     }
 
     /** Each schema is compiled with its own copy of the shared definitions that it reaches. */
@@ -237,13 +250,15 @@ final class DocumentReader {
     }
 
     private JsonSchema compile(ConfigReader json, Map<String, Object> schema) {
-        // The dialect is the default one, and naming it would load a meta-schema per schema.
-        var plain = new LinkedHashMap<>(schema);
-        plain.remove(Schemas.DIALECT);
+        ParsedSchema declared = parsed.get(json.path());
         try {
-            return compiler.compile(plain);
+            return declared == null ? compiler.compile(schema) : declared.compile();
         } catch (IllegalArgumentException e) {
-            ConfigException error = json.error("is invalid, expected " + e.getMessage());
+            ConfigException error =
+                    json.error(
+                            "is invalid, expected %s; to waive a \"pattern\", list it in the document's \"%s\""
+                                    .formatted(
+                                            e.getMessage(), InterfaceDocument.UNCHECKED_PATTERNS));
             if (origin == Origin.OPERATOR) {
                 throw error;
             }

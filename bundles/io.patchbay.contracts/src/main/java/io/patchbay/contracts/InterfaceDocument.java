@@ -15,6 +15,7 @@ import java.util.Map;
  */
 record InterfaceDocument(String id, Map<String, Object> json, List<CatalogEntry> entries) {
     static final String ENTRIES = "entries";
+    static final String UNCHECKED_PATTERNS = "unchecked_patterns";
 
     /** A valid document has at least one entry. */
     boolean isLoaded() {

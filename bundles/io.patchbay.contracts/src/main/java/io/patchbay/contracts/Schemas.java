@@ -4,7 +4,6 @@ import io.patchbay.api.contract.PayloadSchema;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -12,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** The structure of JSON Schemas (draft 2020-12): their subschemas and references. */
+/** The structure of normalized JSON Schemas: their subschemas and references. */
 final class Schemas {
     static final String REF = "$ref";
     static final String DEFS = "$defs";
@@ -38,12 +38,7 @@ final class Schemas {
 
     /** Keywords whose value is an object of subschemas. */
     private static final Set<String> MAPS =
-            Set.of(DEFS, "definitions", "dependentSchemas", "patternProperties", "properties");
-
-    private static final String DRAFT_2020_12 = "https://json-schema.org/draft/2020-12/schema";
-
-    /** With these, the target of a reference would depend on where the schema is embedded. */
-    private static final List<String> UNSUPPORTED = List.of("$id", "$dynamicRef", "$recursiveRef");
+            Set.of(DEFS, "dependentSchemas", "patternProperties", "properties");
 
     private static final Map<String, Object> ANY_ARGS = Map.of("type", "array");
     private static final Map<String, Object> ANY_KWARGS = Map.of("type", "object");
@@ -63,33 +58,6 @@ final class Schemas {
     static Map<String, Object> kwargs(PayloadSchema payload) {
         Map<String, Object> implied = payload.isDescribed() ? NO_KWARGS : ANY_KWARGS;
         return payload.kwargs() == null ? implied : payload.kwargs();
-    }
-
-    /**
-     * Returns a copy of a schema that has the shared definitions which it needs.
-     *
-     * @throws IllegalArgumentException if a reference does not point into the result
-     */
-    static Map<String, Object> selfContained(Map<String, Object> schema, Map<String, ?> shared) {
-        var result = new LinkedHashMap<>(schema);
-        // Generators add both. The entry's format decides the dialect.
-        result.remove("$id");
-        if (!DRAFT_2020_12.equals(result.get(DIALECT))) {
-            result.remove(DIALECT);
-        }
-        var own = new LinkedHashMap<Object, Object>(object(schema.get(DEFS)));
-        var all = new LinkedHashMap<Object, Object>(shared);
-        all.putAll(own);
-        var combined = new LinkedHashMap<>(result);
-        combined.put(DEFS, all);
-        for (String reference : reachable(result, combined).keySet()) {
-            List<String> path = path(reference);
-            if (path.size() > 1 && path.getFirst().equals(DEFS)) {
-                own.put(path.get(1), all.get(path.get(1)));
-                result.put(DEFS, own);
-            }
-        }
-        return result;
     }
 
     /**
@@ -116,9 +84,6 @@ final class Schemas {
     private static void forEachReference(@Nullable Object schema, Consumer<String> action) {
         Map<?, ?> keywords = object(schema);
         for (Map.Entry<?, ?> keyword : keywords.entrySet()) {
-            if (UNSUPPORTED.contains(keyword.getKey())) {
-                throw new IllegalArgumentException("a schema without " + keyword.getKey());
-            }
             subschemas(keyword).forEach(subschema -> forEachReference(subschema, action));
         }
         if (keywords.get(REF) instanceof String reference) {
@@ -142,7 +107,7 @@ final class Schemas {
     static Object resolve(String reference, Map<String, Object> root) {
         Object node = root;
         for (String name : path(reference)) {
-            node = node instanceof List<?> items ? item(items, name) : object(node).get(name);
+            node = object(node).get(name);
         }
         if (node instanceof Map || node instanceof Boolean) {
             return node;
@@ -150,22 +115,9 @@ final class Schemas {
         throw new IllegalArgumentException("a schema that defines '" + reference + "'");
     }
 
-    private static @Nullable Object item(List<?> items, String index) {
-        return index.matches("\\d{1,9}") && Integer.parseInt(index) < items.size()
-                ? items.get(Integer.parseInt(index))
-                : null;
-    }
-
-    /** Returns the names in a reference's JSON Pointer (RFC 6901). */
+    /** Returns the names in a reference's JSON Pointer. */
     static List<String> path(String reference) {
-        if (!reference.equals("#") && !reference.startsWith("#/")) {
-            throw new IllegalArgumentException(
-                    "references of the form '#/$defs/Name', unlike '" + reference + "'");
-        }
-        return List.of(URI.create(reference).getFragment().split("/", -1)).stream()
-                .skip(1)
-                .map(name -> name.replace("~1", "/").replace("~0", "~"))
-                .toList();
+        return Stream.of(reference.split("/", -1)).skip(1).toList();
     }
 
     /** Returns a value as an object, which is empty for another type. */

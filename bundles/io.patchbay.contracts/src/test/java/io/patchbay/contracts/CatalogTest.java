@@ -90,13 +90,12 @@ class CatalogTest {
                     'errors': ['a..b']|/entries/1/errors/0
                     'args_schema': {'type': 'string'}|expected "array"
                     'args_schema': {'minItems': 'x'}|/minItems
-                    'args_schema': {'items': {'$ref': 'https://example.com/s'}}|references of the form
-                    'args_schema': {'items': {'$ref': 'file:///etc/passwd'}}|references of the form
-                    'args_schema': {'items': {'$id': 'https://example.com/s'}}|without $id
-                    'args_schema': {'items': {'$dynamicRef': '#x'}}|without $dynamicRef
-                    'args_schema': {'$ref': '#/$defs/Unknown'}|defines '#/$defs/Unknown'
+                    'args_schema': {'items': {'$ref': 'https://example.com/s'}}|#/items/$ref
+                    'args_schema': {'items': {'$ref': 'file:///etc/passwd'}}|#/items/$ref
+                    'args_schema': {'items': {'$schema': 'https://example.com/s'}}|#/items/$schema
+                    'args_schema': {'items': {'$dynamicRef': '#x'}}|#/items/$dynamicRef
+                    'args_schema': {'$ref': '#/$defs/Unknown'}|'#/$defs/Unknown' cannot be resolved
                     'args_schema': {'$ref': '#'}|circular
-                    'result_args_schema': {'items': {'pattern': '(?=a)'}}|RE2
                     """)
     void rejectsWholeDocumentWithInvalidEntryEvenIfValidationIsOff(String member, String message) {
         var invalid =
@@ -107,6 +106,25 @@ class CatalogTest {
 
         assertThatThrownBy(() -> node.load(invalid)).hasMessageContaining(message);
         assertThat(topic("t")).isNull();
+    }
+
+    @Test
+    void acceptsUnsupportedPatternOnlyIfValidationIsOffOrItIsWaived() {
+        String entry =
+                "{'kind': 'topic', 'uri': 't', 'args_schema': {'items': [{'pattern': '(?=a)'}]}}";
+        node.load(document("api", "off", entry));
+        assertThat(topic("t").arguments().args())
+                .isEqualTo(json("{'prefixItems': [{'pattern': '(?=a)'}]}"));
+
+        var enforced = document("api", "enforce", entry);
+        assertThatThrownBy(() -> node.load(enforced))
+                .hasMessageContainingAll(
+                        "/entries/0/args_schema", "#/items/0/pattern", "unchecked_patterns");
+
+        enforced.put("unchecked_patterns", List.of("(?=a)"));
+        node.load(enforced);
+        assertThat(topic("t").arguments().args())
+                .isEqualTo(json("{'prefixItems': [{'x-unchecked-pattern': '(?=a)'}]}"));
     }
 
     @Test

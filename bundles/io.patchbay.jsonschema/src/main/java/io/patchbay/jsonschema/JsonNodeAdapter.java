@@ -29,6 +29,16 @@ final class JsonNodeAdapter implements JsonNode {
     private final List<JsonNode> items;
     private final Map<String, JsonNode> fields;
 
+    /**
+     * A string that compares as usual, but that the validator does not read as a keyword's value.
+     */
+    private record OpaqueText(String text) {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
     private JsonNodeAdapter(
             @Nullable Object value,
             String pointer,
@@ -83,6 +93,27 @@ final class JsonNodeAdapter implements JsonNode {
         var node = new JsonNodeAdapter(value, pointer, items, fields);
         onCreated.accept(node);
         return node;
+    }
+
+    /** Hides the IDs and dialects in literals such as examples, which the validator would obey. */
+    static JsonNode ofNormalizedSchema(Object schema) {
+        return of(
+                schema,
+                "",
+                entered -> {},
+                node -> {
+                    for (String keyword : List.of("$id", "$schema")) {
+                        JsonNode member = node.asObject().get(keyword);
+                        if (member != null && member.isString()) {
+                            node.asObject()
+                                    .put(
+                                            keyword,
+                                            of(
+                                                    new OpaqueText(member.asString()),
+                                                    member.getJsonPointer()));
+                        }
+                    }
+                });
     }
 
     /** Returns an array whose only item keeps its JSON Pointer. */
@@ -147,6 +178,11 @@ final class JsonNodeAdapter implements JsonNode {
     @Override
     public SimpleType getNodeType() {
         return type;
+    }
+
+    @Override
+    public boolean isString() {
+        return type == SimpleType.STRING && !(value instanceof OpaqueText);
     }
 
     @Override

@@ -38,7 +38,7 @@ final class SchemaEvaluation {
     private static final long MAX_MATCH_COST = 1 << 20;
 
     /** The maximum nesting of keywords, which bounds the stack. */
-    private static final int MAX_DEPTH = 768;
+    private static final int MAX_DEPTH = 512;
 
     /** The estimated heap sizes of a node and of an error or annotation, without their paths. */
     private static final int NODE_BYTES = 160;
@@ -53,10 +53,10 @@ final class SchemaEvaluation {
     private final DecodeBudget memory;
     private final boolean cachesReferences;
     private final Map<Reference, Result> referenceResults = new HashMap<>();
+    private final Diagnosis diagnosis = new Diagnosis();
     private long remainingSteps = BASE_STEPS;
     private long matchCost;
     private int depth;
-    private int messageCount;
 
     /**
      * @param cachesReferences whether the outcome of a {@code $ref} depends only on the value
@@ -81,6 +81,10 @@ final class SchemaEvaluation {
         CURRENT.set(this);
         try {
             return validator.apply(root);
+        } catch (StackOverflowError e) {
+            // The size of a frame depends on the compiler, and RE2/J recurses along optional parts.
+            throw new ValidationAbortedException(
+                    "", "Value is too complex to validate against the schema");
         } finally {
             CURRENT.remove();
         }
@@ -100,8 +104,7 @@ final class SchemaEvaluation {
     /** Evaluates a keyword and charges its time and memory. */
     @SuppressWarnings("ReferenceEquality") // the validator stores all results but this constant
     Result evaluate(Evaluator keyword, EvaluationContext context, JsonNode node) {
-        // The validator builds a path of all enclosing keywords for each one.
-        int pathBytes = 16 * depth + 2 * node.getJsonPointer().length();
+        int pathBytes = pathBytes(node);
         spend(stepsToVisit(node) + pathBytes / 256, node);
         if (++depth > MAX_DEPTH) {
             throw new ValidationAbortedException(
@@ -115,7 +118,18 @@ final class SchemaEvaluation {
         return result;
     }
 
+    /** The validator builds a path of all enclosing keywords for each one. */
+    private int pathBytes(JsonNode node) {
+        return 16 * depth + 2 * node.getJsonPointer().length();
+    }
+
+    /** Charges errors that the validator creates without evaluating a keyword. */
+    void chargeErrors(int count, JsonNode node) {
+        memory.charge((long) count * (RESULT_BYTES + pathBytes(node)));
+    }
+
     /** Evaluates a {@code $ref} once per node. Recursive alternatives are exponential otherwise. */
+    @SuppressWarnings("ReferenceEquality") // a result has no public accessors
     Result evaluateReference(Evaluator keyword, EvaluationContext context, JsonNode node) {
         if (!cachesReferences || !(node.isArray() || node.isObject())) {
             return evaluate(keyword, context, node);
@@ -126,6 +140,9 @@ final class SchemaEvaluation {
             result = evaluate(keyword, context, node);
             memory.charge(RESULT_BYTES / 2);
             referenceResults.put(reference, result);
+        } else {
+            spend(1, node);
+            chargeErrors(result == Result.success() ? 0 : 1, node);
         }
         return result;
     }
@@ -180,8 +197,7 @@ final class SchemaEvaluation {
         return digits * digits / 256;
     }
 
-    /** Counts an error message and returns how many preceded it. */
-    int nextMessageIndex() {
-        return messageCount++;
+    Diagnosis diagnosis() {
+        return diagnosis;
     }
 }

@@ -1,7 +1,5 @@
 package io.patchbay.jsonschema;
 
-import com.google.re2j.Pattern;
-
 import dev.harrel.jsonschema.EvaluationContext;
 import dev.harrel.jsonschema.Evaluator;
 import dev.harrel.jsonschema.Evaluator.Result;
@@ -10,12 +8,16 @@ import dev.harrel.jsonschema.JsonNode;
 import dev.harrel.jsonschema.SchemaParsingContext;
 import dev.harrel.jsonschema.SimpleType;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -40,6 +42,18 @@ final class SchemaKeywords implements EvaluatorFactory {
 
     /** Fails without a message, because the size limit reports the violation. */
     private static final Evaluator SKIPPED = (context, node) -> Result.failure();
+
+    /** Has a message, so that the validator lists the reference among the errors. */
+    private static final Result MISMATCH = Result.formattedFailure(Diagnosis.MISMATCH);
+
+    private final Function<String, Optional<SchemaPattern>> patterns;
+
+    /**
+     * @param patterns returns the compiled patterns of the schema
+     */
+    SchemaKeywords(Function<String, Optional<SchemaPattern>> patterns) {
+        this.patterns = patterns;
+    }
 
     @Override
     public Optional<Evaluator> create(SchemaParsingContext schema, String name, JsonNode value) {
@@ -94,12 +108,10 @@ final class SchemaKeywords implements EvaluatorFactory {
         }
     }
 
-    private static Optional<Evaluator> keyword(
-            SchemaParsingContext schema, String name, JsonNode value) {
+    private Optional<Evaluator> keyword(SchemaParsingContext schema, String name, JsonNode value) {
         try {
             return switch (name) {
-                case "pattern" ->
-                        Optional.of(value).filter(JsonNode::isString).map(SchemaKeywords::pattern);
+                case "pattern" -> Optional.of(value).filter(JsonNode::isString).map(this::pattern);
                 case "patternProperties" -> Optional.of(patternProperties(schema, value));
                 case "uniqueItems" ->
                         Optional.of(value.asBoolean() ? SchemaKeywords::uniqueItems : IGNORED);
@@ -109,9 +121,9 @@ final class SchemaKeywords implements EvaluatorFactory {
                                 .map(SchemaKeywords::oneOfValues);
                 default -> standard(schema, name, value);
             };
-        } catch (IllegalArgumentException e) {
-            // The validator also parses literals such as examples. CompiledSchema checks the rest.
-            return Optional.of((context, node) -> Result.failure("Schema has an invalid pattern"));
+        } catch (NoSuchElementException e) {
+            // The validator also parses literals such as examples, which it never evaluates.
+            return Optional.of((context, node) -> MISMATCH);
         }
     }
 
@@ -120,28 +132,29 @@ final class SchemaKeywords implements EvaluatorFactory {
         return schema.getDialect().getEvaluatorFactory().create(schema, name, value);
     }
 
-    private static Evaluator pattern(JsonNode value) {
-        Pattern pattern = SchemaPatterns.compile(value.asString());
+    private Evaluator pattern(JsonNode value) {
+        SchemaPattern pattern = patterns.apply(value.asString()).orElseThrow();
         return (context, node) ->
-                !node.isString() || find(pattern, node.asString(), node)
+                !node.isString() || pattern.isFoundIn(node.asString(), node)
                         ? Result.success()
                         : Result.formattedFailure("pattern", node.asString(), value.asString());
     }
 
     @SuppressWarnings("ReferenceEquality") // a result has no public accessors
-    private static Evaluator patternProperties(SchemaParsingContext schema, JsonNode value) {
-        var subschemas = new LinkedHashMap<Pattern, Evaluator>();
+    private Evaluator patternProperties(SchemaParsingContext schema, JsonNode value) {
+        var subschemas = new ArrayList<Map.Entry<SchemaPattern, Evaluator>>();
         // Unlike a reference, allOf can address a subschema whose pointer contains '#'.
         value.asObject()
                 .forEach(
                         (pattern, subschema) ->
-                                subschemas.put(
-                                        SchemaPatterns.compile(pattern),
-                                        standard(
-                                                        schema,
-                                                        "allOf",
-                                                        JsonNodeAdapter.arrayOf(subschema))
-                                                .orElse(IGNORED)));
+                                subschemas.add(
+                                        Map.entry(
+                                                patterns.apply(pattern).orElseThrow(),
+                                                standard(
+                                                                schema,
+                                                                "allOf",
+                                                                JsonNodeAdapter.arrayOf(subschema))
+                                                        .orElse(IGNORED))));
         return (context, node) -> {
             if (!node.isObject()) {
                 return Result.success();
@@ -149,8 +162,8 @@ final class SchemaKeywords implements EvaluatorFactory {
             var matched = new HashSet<String>();
             boolean isValid = true;
             for (Map.Entry<String, JsonNode> field : node.asObject().entrySet()) {
-                for (Map.Entry<Pattern, Evaluator> subschema : subschemas.entrySet()) {
-                    if (find(subschema.getKey(), field.getKey(), node)) {
+                for (Map.Entry<SchemaPattern, Evaluator> subschema : subschemas) {
+                    if (subschema.getKey().isFoundIn(field.getKey(), node)) {
                         matched.add(field.getKey());
                         Result result = subschema.getValue().evaluate(context, field.getValue());
                         isValid &= result == Result.success();
@@ -159,14 +172,6 @@ final class SchemaKeywords implements EvaluatorFactory {
             }
             return isValid ? Result.success(matched) : Result.failure();
         };
-    }
-
-    private static boolean find(Pattern pattern, String text, JsonNode node) {
-        SchemaEvaluation evaluation = SchemaEvaluation.current();
-        if (evaluation != null) {
-            evaluation.spendOnMatch(pattern, text, node);
-        }
-        return pattern.matcher(text).find();
     }
 
     private static Result uniqueItems(EvaluationContext context, JsonNode node) {
@@ -204,6 +209,11 @@ final class SchemaKeywords implements EvaluatorFactory {
     private static final class Metered implements Evaluator {
         private final Evaluator keyword;
         private final boolean isReference;
+        private final boolean isLiteral;
+
+        /** The number of members or items beyond which each one may meet a false schema. */
+        private final int allowedChildren;
+
         private final Set<SimpleType> typesReadAsText;
         private final long maxLength;
         private final long maxItems;
@@ -217,12 +227,33 @@ final class SchemaKeywords implements EvaluatorFactory {
             this.keyword = keyword;
             this.typesReadAsText = typesReadAsText;
             this.isReference = name.equals("$ref");
-            // Older drafts ignore the siblings of a reference.
-            Map<String, JsonNode> limits =
-                    isReference || SIZE_LIMITS.contains(name) ? Map.of() : siblings;
+            this.isLiteral = name.equals("const") || name.equals("enum");
+            this.allowedChildren = allowedChildren(name, siblings);
+            Map<String, JsonNode> limits = SIZE_LIMITS.contains(name) ? Map.of() : siblings;
             this.maxLength = limit(limits, "maxLength");
             this.maxItems = limit(limits, "maxItems");
             this.maxProperties = limit(limits, "maxProperties");
+        }
+
+        private static int allowedChildren(String name, Map<String, JsonNode> keywords) {
+            JsonNode value = keywords.get(name);
+            if (value == null || !value.isBoolean() || value.asBoolean()) {
+                return Integer.MAX_VALUE;
+            }
+            return switch (name) {
+                case "additionalProperties", "unevaluatedProperties" ->
+                        childCount(keywords.get("properties"));
+                case "items", "unevaluatedItems" -> childCount(keywords.get("prefixItems"));
+                case "contains", "propertyNames" -> 0;
+                default -> Integer.MAX_VALUE;
+            };
+        }
+
+        private static int childCount(@Nullable JsonNode node) {
+            if (node != null && node.isArray()) {
+                return node.asArray().size();
+            }
+            return node != null && node.isObject() ? node.asObject().size() : 0;
         }
 
         private static long limit(Map<String, JsonNode> keywords, String name) {
@@ -233,13 +264,15 @@ final class SchemaKeywords implements EvaluatorFactory {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // a result has no public accessors
         public Result evaluate(EvaluationContext context, JsonNode node) {
             SchemaEvaluation evaluation = SchemaEvaluation.current();
             if (evaluation == null) {
                 return keyword.evaluate(context, node);
             }
             if (isReference) {
-                return evaluation.evaluateReference(keyword, context, node);
+                Result result = evaluation.evaluateReference(keyword, context, node);
+                return result == Result.success() ? result : MISMATCH;
             }
             if (typesReadAsText.contains(node.getNodeType())) {
                 if (node.isArray() || node.isObject()) {
@@ -247,7 +280,17 @@ final class SchemaKeywords implements EvaluatorFactory {
                 }
                 rejectBinary(node);
             }
-            return evaluation.evaluate(isTooLarge(node) ? SKIPPED : keyword, context, node);
+            if (isTooLarge(node)) {
+                return evaluation.evaluate(SKIPPED, context, node);
+            }
+            if (childCount(node) > allowedChildren) {
+                evaluation.chargeErrors(childCount(node) - allowedChildren, node);
+            }
+            Result result = evaluation.evaluate(keyword, context, node);
+            if (isLiteral && result == Result.success()) {
+                evaluation.diagnosis().onLiteralMatched(node);
+            }
+            return result;
         }
 
         private boolean isTooLarge(JsonNode node) {

@@ -145,8 +145,8 @@ class CompiledSchemaTest {
         "$ref, other.json, cannot be resolved",
         "$ref, #, is circular",
         "pattern, [a, missing closing ]",
-        "pattern, (?=a), has no lookaround",
-        "pattern, (a)\\1, has no lookaround",
+        "pattern, (?=a), lookaround",
+        "pattern, (a)\\1, backreference",
         "pattern, '((a{1,999})b){999}', nested repetitions"
     })
     void rejectsInvalidReferenceOrPattern(String name, String value, String expectedMessage) {
@@ -162,7 +162,7 @@ class CompiledSchemaTest {
                 .hasMessageContaining("a JSON Schema");
     }
 
-    private static Object json(String text) throws InvalidJsonException {
+    static Object json(String text) throws InvalidJsonException {
         return Json.read(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
 
@@ -209,7 +209,7 @@ class CompiledSchemaTest {
                         () ->
                                 new CompiledSchema(
                                         json("{'properties': {'default': {'pattern': '(?!a)'}}}")))
-                .hasMessageContaining("RE2");
+                .hasMessageContaining("#/properties/default/pattern");
     }
 
     @ParameterizedTest

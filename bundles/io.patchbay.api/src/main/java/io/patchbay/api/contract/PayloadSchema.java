@@ -8,8 +8,9 @@ import java.util.Map;
  * The JSON Schemas (draft 2020-12) of a payload. If neither is present, any payload is allowed. If
  * only one is, the other part of the payload must be empty.
  *
- * <p>Each schema is self-contained: every {@code $ref} is a JSON Pointer from its own root, such as
- * {@code #/$defs/Item}, and it has no {@code $id}. The maps must not be modified.
+ * <p>Each schema is self-contained and {@linkplain io.patchbay.api.schema.ParsedSchema#normalized
+ * normalized}. Its patterns may be invalid if the contract is not validated. The maps must not be
+ * modified.
  *
  * @param args the schema of the list of positional arguments
  * @param kwargs the schema of the object of keyword arguments

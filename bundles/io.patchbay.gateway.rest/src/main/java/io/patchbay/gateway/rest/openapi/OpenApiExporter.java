@@ -177,7 +177,8 @@ public final class OpenApiExporter {
             Object schema =
                     schema(
                             id + "_" + parameters.size(),
-                            OpenApiDocument.object(parameter.remove("schema")));
+                            version.schemas()
+                                    .normalize(OpenApiDocument.object(parameter.remove("schema"))));
             if (Boolean.TRUE.equals(parameter.remove("json"))) {
                 parameter.putAll(content(List.of("application/json"), schema));
             } else {
@@ -241,7 +242,7 @@ public final class OpenApiExporter {
         String component = UNSAFE_IN_NAME.matcher(name).replaceAll(OpenApiExporter::escape);
         UnaryOperator<String> rebase = reference -> COMPONENTS + component + reference.substring(1);
         var inline = new LinkedHashMap<Object, Object>(part);
-        inline.keySet().removeAll(Set.of("$defs", "$schema"));
+        inline.remove("$defs");
         Object rebased = Objects.requireNonNull(rewriteReferences(inline, rebase));
         if (!rebased.equals(inline)) {
             schemas.put(component, rewriteReferences(root, rebase));
@@ -260,7 +261,7 @@ public final class OpenApiExporter {
     private static @Nullable Object rewriteReferences(
             @Nullable Object node, UnaryOperator<String> rewrite) {
         return switch (node) {
-            case Map<?, ?> map when !map.containsKey("$id") -> {
+            case Map<?, ?> map -> {
                 var rewritten = new LinkedHashMap<Object, Object>();
                 map.forEach(
                         (name, value) -> rewritten.put(name, rewriteReferences(value, rewrite)));

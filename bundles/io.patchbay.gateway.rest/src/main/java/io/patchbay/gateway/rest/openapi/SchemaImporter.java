@@ -23,11 +23,18 @@ import java.util.TreeMap;
 final class SchemaImporter {
     private static final String COMPONENTS = "#/components/schemas/";
     private static final Set<String> SCHEMA_MAPS =
-            Set.of("properties", "patternProperties", "dependentSchemas", "$defs");
+            Set.of(
+                    "properties",
+                    "patternProperties",
+                    "dependencies",
+                    "dependentSchemas",
+                    "$defs",
+                    "definitions");
     private static final Set<String> SUBSCHEMAS =
             Set.of(
                     "items",
                     "prefixItems",
+                    "additionalItems",
                     "additionalProperties",
                     "allOf",
                     "anyOf",

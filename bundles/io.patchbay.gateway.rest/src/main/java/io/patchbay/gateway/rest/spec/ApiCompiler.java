@@ -263,7 +263,10 @@ public final class ApiCompiler {
                 Duration.ofMillis(scope.getInt("timeout", 1)),
                 TrafficPolicy.of(scope, schemas, cacheScope, nodeCount),
                 canStream && !innerScope.readsBody(),
-                scope.findObject("request_schema").map(ConfigReader::asMap).orElse(Map.of()),
+                scope.findObject("request_schema")
+                        .map(ConfigReader::asMap)
+                        .map(schemas::normalize)
+                        .orElse(Map.of()),
                 parameters,
                 node.asMap());
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param onResult the template for the status, headers and body of a successful response
  * @param onError the template for error responses, or empty for the default problem details
  * @param isStreamed whether the request body can be streamed to the action
- * @param requestSchema the source of the body schema, or an empty map
+ * @param requestSchema the normalized schema of the body, or an empty map
  * @param parameters the declared parameters
  * @param source the source definition
  */

@@ -19,19 +19,21 @@ public final class NamedSchemas {
     private final CompiledSchema compiled;
 
     NamedSchemas(ConfigReader node) {
-        definitions = node.asMap();
-        for (String name : definitions.keySet()) {
+        Map<String, Object> sources = node.asMap();
+        for (String name : sources.keySet()) {
             if (!name.matches("[A-Za-z0-9._-]+")) {
                 throw node.invalid(name, "a name of letters, digits, '.', '_' and '-'");
             }
         }
         try {
-            compiled = CompiledSchema.of(Map.of("$defs", definitions));
+            compiled = CompiledSchema.of(Map.of("$defs", sources));
         } catch (IllegalArgumentException e) {
             throw node.invalid("each to be " + e.getMessage());
         }
+        definitions = ConfigReader.of("schemas", compiled.normalized()).get("$defs").asMap();
     }
 
+    /** Returns the normalized schemas, and the parts of them that are referred to, by name. */
     public Map<String, Object> definitions() {
         return definitions;
     }
@@ -57,7 +59,17 @@ public final class NamedSchemas {
                 .orElseGet(() -> CompiledSchema.of(schema));
     }
 
-    /** Returns the type conversions for the schema of a form or parameter. */
+    /**
+     * Returns the schema of a body or parameter as {@link CompiledSchema#normalized}, unless it
+     * only refers to a named one.
+     *
+     * @throws IllegalArgumentException if it is invalid
+     */
+    public Object normalize(Object schema) {
+        return referencedName(schema).isPresent() ? schema : CompiledSchema.of(schema).normalized();
+    }
+
+    /** Returns the type conversions for the normalized schema of a form or parameter. */
     public SchemaTypes types(Object schema) {
         return SchemaTypes.of(
                 schema,

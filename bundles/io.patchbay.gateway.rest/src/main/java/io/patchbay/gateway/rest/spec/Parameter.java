@@ -81,7 +81,7 @@ public record Parameter(
                     style,
                     node.get("explode").asBoolean(style.equals("form")),
                     node.get("json").asBoolean(false),
-                    schemas.types(schema),
+                    schemas.types(schemas.normalize(schema)),
                     schemas.compile(schema));
         } catch (IllegalArgumentException e) {
             throw node.invalid("schema", String.valueOf(e.getMessage()));

@@ -61,6 +61,24 @@ class OpenApiTest {
                 .contains("procedure=com.example.put", "args=[A, saw, sharp]");
     }
 
+    @Test
+    void normalizesSchemasOfOlderDrafts() throws Exception {
+        String tuple = "{\"items\": [{}], \"additionalItems\": false}";
+        var version =
+                compile(DOCUMENT.replace("{\"type\": \"object\"}", tuple)).versions().getFirst();
+
+        assertThat(version.schemas().definitions())
+                .containsValue(Map.of("prefixItems", List.of(Map.of()), "items", false));
+        Object count =
+                Map.of(
+                        "$ref",
+                        "#/definitions/n",
+                        "definitions",
+                        Map.of("n", Map.of("type", "integer")));
+        assertThat(version.schemas().types(version.schemas().normalize(count)).convert("7"))
+                .isEqualTo(7L);
+    }
+
     /** Compiles the document with a security requirement at the document or operation level. */
     private CompiledApi compileWithSecurity(String security, boolean isGlobal) throws Exception {
         String schemes =
