@@ -127,23 +127,32 @@ public final class DataCatalog implements AutoCloseable {
             Instant deadline,
             boolean isPurged) {}
 
-    private record Purge(long count, long timeMillis) {
-        static final Purge NONE = new Purge(0, 0);
-        private static final Pattern FORMAT = Pattern.compile("([0-9]{1,9}) ([0-9]{1,18})");
+    private record Purge(long count, long timeMillis, boolean isOfDetached) {
+        static final Purge NONE = new Purge(0, 0, false);
+        private static final Pattern FORMAT =
+                Pattern.compile("([0-9]{1,9}) ([0-9]{1,18})( detached)?");
 
         static Purge parse(String text) {
             Matcher fields = FORMAT.matcher(text);
             return fields.matches()
-                    ? new Purge(Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2)))
+                    ? new Purge(
+                            Long.parseLong(fields.group(1)),
+                            Long.parseLong(fields.group(2)),
+                            fields.group(3) != null)
                     : NONE;
         }
 
         String format() {
-            return count + " " + timeMillis;
+            return count + " " + timeMillis + (isOfDetached ? " detached" : "");
         }
 
         Purge merge(Purge other) {
-            return new Purge(Math.max(count, other.count), Math.max(timeMillis, other.timeMillis));
+            Purge latest =
+                    other.timeMillis > timeMillis
+                                    || (other.timeMillis == timeMillis && isOfDetached)
+                            ? other
+                            : this;
+            return new Purge(Math.max(count, other.count), latest.timeMillis, latest.isOfDetached);
         }
     }
 
@@ -155,6 +164,9 @@ public final class DataCatalog implements AutoCloseable {
         String owner;
         boolean isDetached;
         long detachedMillis;
+
+        /** Whether the owner has returned, and has not left again before a purge. */
+        boolean hasReturned;
 
         /** The size while detached, or -1 until it is measured. */
         long bytes = -1;
@@ -191,7 +203,8 @@ public final class DataCatalog implements AutoCloseable {
                 entries.computeIfAbsent(id, Entry::new);
                 learn(
                         keyOf(id),
-                        new Purge(purgeCountOf(id), 0)); // without a time, it deletes nothing
+                        new Purge(
+                                purgeCountOf(id), 0, false)); // without a time, it deletes nothing
             }
         }
     }
@@ -230,6 +243,7 @@ public final class DataCatalog implements AutoCloseable {
         entry.realm = realm;
         entry.owner = owner;
         entry.isDetached = false;
+        entry.hasReturned |= wasDetached;
         entry.detachedMillis = 0;
         entry.bytes = -1;
         isChanged = true;
@@ -246,6 +260,7 @@ public final class DataCatalog implements AutoCloseable {
         Entry entry = entries.get(id);
         if (entry != null && !entry.isDetached) {
             entry.isDetached = true;
+            entry.hasReturned &= isPurged(id);
             isChanged = true;
         }
     }
@@ -297,10 +312,14 @@ public final class DataCatalog implements AutoCloseable {
      * @return a future that completes when the purge is stored and this node has deleted its files
      */
     public CompletableFuture<Void> purge(String id) {
+        return purge(id, false);
+    }
+
+    private CompletableFuture<Void> purge(String id, boolean isOfDetached) {
         String key = keyOf(id);
         Purge purge =
                 purges.getOrDefault(key, Purge.NONE)
-                        .merge(new Purge(purgeCountOf(id) + 1, clock.millis()));
+                        .merge(new Purge(purgeCountOf(id) + 1, clock.millis(), isOfDetached));
         var deleted = new CompletableFuture<Void>();
         awaitedDeletions.put(deleted, id);
         return Objects.requireNonNull(store)
@@ -320,12 +339,17 @@ public final class DataCatalog implements AutoCloseable {
 
     /**
      * Like {@link #purge}, for a {@link Detached#id}. Returns empty if no such data is detached.
+     * Another node on which the owner has returned keeps its files until a second purge.
      */
     public static Optional<CompletableFuture<Void>> purgeDetached(String id) {
         return OPEN.stream()
                 .filter(catalog -> catalog.detached.containsKey(id))
                 .findAny()
-                .map(catalog -> catalog.purge(id.substring(catalog.scope.length() + 1)));
+                .map(
+                        catalog -> {
+                            String dataId = id.substring(catalog.scope.length() + 1);
+                            return catalog.purge(dataId, !catalog.isPurged(dataId));
+                        });
     }
 
     /**
@@ -406,9 +430,12 @@ public final class DataCatalog implements AutoCloseable {
         }
         Purge purge = purges.getOrDefault(keyOf(id), Purge.NONE);
         // A node that was cut off may have acknowledged events that the operator did not mean.
+        boolean isSpared = purge.isOfDetached && entry.hasReturned;
         boolean isCovered =
-                entry.writtenMillis <= purge.timeMillis
-                        || Math.abs(clock.millis() - purge.timeMillis) < PURGE_DELAY_MILLIS
+                (!isSpared
+                                && (entry.writtenMillis <= purge.timeMillis
+                                        || Math.abs(clock.millis() - purge.timeMillis)
+                                                < PURGE_DELAY_MILLIS))
                         || awaitedDeletions.containsValue(id);
         if (isPurged(id) && isCovered) {
             return Optional.of("it was purged");
@@ -618,6 +645,7 @@ public final class DataCatalog implements AutoCloseable {
         var entry = new Entry(json.getString("owner"));
         entry.realm = json.get("realm").asString("");
         entry.isDetached = json.get("is_detached").asBoolean(false);
+        entry.hasReturned = json.get("has_returned").asBoolean(false);
         entry.detachedMillis = json.get("detached_ms").asLong();
         json.getStringList("kinds").forEach(kind -> entry.kinds.add(DataOwner.Kind.valueOf(kind)));
         entries.put(json.getString("id"), entry);
@@ -645,6 +673,8 @@ public final class DataCatalog implements AutoCloseable {
                                         entry.owner,
                                         "is_detached",
                                         entry.isDetached,
+                                        "has_returned",
+                                        entry.hasReturned,
                                         "detached_ms",
                                         entry.detachedMillis,
                                         "kinds",

@@ -197,4 +197,23 @@ class DataCatalogTest {
                 .mapToLong(DiskUsage.Realm::usedBytes)
                 .sum();
     }
+
+    @Test
+    void purgeOfDetachedDataSparesNodeOnWhichOwnerHasReturned() throws IOException {
+        Path segment = fill();
+        sweepAfterDays(0);
+        DataCatalog.purgeDetached("test.orders").orElseThrow();
+        restart(); // stands for another node, which has not seen the purge
+        catalog.attach("orders", "shop", "mapping");
+
+        sweepAfterDays(0);
+        restart();
+        sweepAfterDays(0);
+        assertThat(segment).exists();
+
+        DataCatalog.purgeDetached("test.orders").orElseThrow();
+        restart();
+        sweepAfterDays(0);
+        assertThat(segment).doesNotExist();
+    }
 }
