@@ -10,6 +10,7 @@ import io.patchbay.spi.cluster.RendezvousHash;
 import io.patchbay.support.journal.Journal;
 import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.support.journal.Range;
+import io.patchbay.support.journal.RangeSet;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -101,8 +103,11 @@ final class QueueLeader {
     /** The acknowledged position last sent to the follower, or -1 for a new follower. */
     private long sentAckPosition;
 
-    /** The end of a record too large to replicate. Replication resumes after it is acknowledged. */
-    private long oversizedRecordEnd;
+    /** The records that are too large to replicate. They leave holes in the replica. */
+    private final RangeSet oversized = new RangeSet();
+
+    /** The position of the latest waiter. */
+    private final AtomicLong awaitedPosition = new AtomicLong();
 
     /** The end of the queue when the follower was selected, or events were last taken over. */
     private long catchUpPosition;
@@ -111,7 +116,8 @@ final class QueueLeader {
     private long repairNanos;
 
     /** A future that completes when the queue is replicated up to a position. */
-    private record Waiter(long position, long sinceNanos, CompletableFuture<Void> done) {}
+    private record Waiter(
+            long from, long position, long sinceNanos, CompletableFuture<Void> done) {}
 
     QueueLeader(
             String name,
@@ -130,6 +136,7 @@ final class QueueLeader {
         this.journalId = files.id();
         Journal journal = files.journal();
         this.initialEnd = journal.end();
+        awaitedPosition.set(initialEnd);
         this.awaitedFollower =
                 journal.start() == initialEnd && !journal.isEndUncertain() ? "" : files.follower();
     }
@@ -200,7 +207,13 @@ final class QueueLeader {
      * Thread-safe.
      */
     CompletionStage<Void> whenReplicated() {
-        var waiter = new Waiter(files.journal().end(), loop.nanoTime(), new CompletableFuture<>());
+        long end = files.journal().end();
+        var waiter =
+                new Waiter(
+                        awaitedPosition.getAndSet(end),
+                        end,
+                        loop.nanoTime(),
+                        new CompletableFuture<>());
         waiters.add(waiter);
         return waiter.done();
     }
@@ -209,11 +222,25 @@ final class QueueLeader {
         return isInFlight && hasElapsed(sentNanos, REPLY_TIMEOUT);
     }
 
+    private boolean hasOversizedRecord(Waiter waiter) {
+        return oversized.toList().stream()
+                .anyMatch(
+                        range -> range.start() < waiter.position() && waiter.from() < range.end());
+    }
+
     private void completeWaiters() {
         long safePosition =
                 follower == null || isFollowerSilent() ? Long.MAX_VALUE : safePosition();
-        while (!waiters.isEmpty() && waiters.element().position() <= safePosition) {
-            waiters.remove().done().complete(null);
+        oversized.remove(0, files.journal().start());
+        for (var pending = waiters.iterator(); pending.hasNext(); ) {
+            Waiter waiter = pending.next();
+            if (waiter.position() > safePosition) {
+                break;
+            }
+            if (safePosition == Long.MAX_VALUE || !hasOversizedRecord(waiter)) {
+                pending.remove();
+                waiter.done().complete(null);
+            }
         }
         while (!waiters.isEmpty() && hasElapsed(waiters.element().sinceNanos(), WAITER_TIMEOUT)) {
             waiters.remove()
@@ -249,7 +276,6 @@ final class QueueLeader {
             journalId = files.id();
             awaitedFollower = "";
             follower = null;
-            oversizedRecordEnd = 0;
             holders.clear();
         }
     }
@@ -325,7 +351,6 @@ final class QueueLeader {
         sentAckPosition = -1;
         replicatedPosition = 0;
         followerHoleBytes = 0;
-        oversizedRecordEnd = 0;
         catchUpPosition = files.journal().end();
         follower = chosen;
         files.setFollower(chosen.node().name());
@@ -372,14 +397,21 @@ final class QueueLeader {
     }
 
     private List<JournalRecord> readBatch(long from, QueuePeer peer) throws IOException {
-        if (from < oversizedRecordEnd) {
-            return List.of();
+        long next = from;
+        for (Range range : oversized.toList()) {
+            if (range.start() <= next) {
+                next = Math.max(next, range.end());
+            }
         }
         List<JournalRecord> records =
-                files.read(from, files.journal().end(), peer.batchBytes()).records();
+                files.read(next, files.journal().end(), peer.batchBytes()).records();
         List<JournalRecord> sendable = records.stream().takeWhile(peer::canSend).toList();
         if (sendable.isEmpty() && !records.isEmpty()) {
-            oversizedRecordEnd = records.getFirst().end();
+            LOG.warn(
+                    "An event in {} exceeds the cluster's message.limit and is not copied",
+                    queueId());
+            oversized.add(next, records.getFirst().end());
+            files.onChange(); // schedules the next batch
         }
         return sendable;
     }

@@ -242,7 +242,8 @@ public final class QueueJournal implements AutoCloseable {
         listener = onChange;
     }
 
-    void onChange() {
+    /** Runs the listener. */
+    public void onChange() {
         listener.run();
     }
 

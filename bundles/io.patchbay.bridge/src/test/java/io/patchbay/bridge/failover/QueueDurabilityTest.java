@@ -365,4 +365,23 @@ class QueueDurabilityTest {
 
         assertThat(cluster.received).isEqualTo(EVENTS);
     }
+
+    @Test
+    void copiesEventsAfterOneThatExceedsMessageLimit() throws IOException {
+        byte[] record = new byte[32 << 20];
+        node("n1").outbox.files().journal().append(record, record.length - 4096);
+        node("n1").outbox.files().journal().commit();
+        var oversized = node("n1").replication().whenReplicated();
+        node("n1").publish(6);
+        var later = node("n1").replication().whenReplicated();
+        cluster.advanceSeconds(1);
+        assertThat(later).isCompleted();
+        assertThat(oversized).isNotDone();
+
+        cluster.kill("n1");
+        cluster.advanceSeconds(8);
+        drain("n2");
+
+        assertThat(cluster.received).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+    }
 }

@@ -58,7 +58,7 @@ final class SimulatedCluster {
         private final Node self;
         private final ManualLoop loop = loops.next();
         private final QueueReplicator replicator;
-        private final DurableOutbox outbox;
+        final DurableOutbox outbox;
         private final QueueReplicator.ReplicationHandle replication;
         private boolean isFull;
         boolean isHalfFull;
