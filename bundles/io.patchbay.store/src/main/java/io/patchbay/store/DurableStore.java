@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,6 +66,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private final StoreCounters counters = new StoreCounters();
     private final ProblemReporter problems = new ProblemReporter();
     private final CompletableFuture<Void> repairWarning = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final BackupRunner backups = new BackupRunner(counters);
     private final Thread thread = new Thread(this::run, "patchbay-store");
 
@@ -292,7 +294,11 @@ final class DurableStore implements LocalStore, AutoCloseable {
             // After anything but an I/O error, even the records in memory may be inconsistent.
             fail(e, tasks);
         } finally {
-            closeFiles();
+            try {
+                closeFiles();
+            } finally {
+                closed.complete(null);
+            }
         }
     }
 
@@ -643,22 +649,20 @@ final class DurableStore implements LocalStore, AutoCloseable {
         return result;
     }
 
-    /** Writes the queued commits and closes the file, blocking until that is done. */
+    /**
+     * Writes the queued commits and closes the file, blocking until that is done or the disk is
+     * stalled. The files stay locked until it is done.
+     */
     @Override
     public void close() {
         queue.close();
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
+        disk.failOnStall(closed, IOException::new);
+        try {
+            closed.join();
+        } catch (CompletionException e) {
+            LOG.warn("The disk does not respond; the store closes when it does");
         }
         repairWarning.cancel(false);
         problems.close();
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

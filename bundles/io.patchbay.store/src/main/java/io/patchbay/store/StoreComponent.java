@@ -17,9 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.channels.OverlappingFileLockException;
+import java.time.Duration;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The Declarative Services component of the store. Loads the store on a separate thread and then
@@ -34,7 +37,11 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreComponent.class);
 
+    private static final Duration LOADER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(250);
+
     private final BundleContext bundle;
+    private volatile boolean isDeactivated;
     private final LiveSettings<StoreSettings> settings;
     private Thread loaderThread = new Thread();
     private volatile @Nullable DurableStore store;
@@ -73,14 +80,32 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     private void open(StoreSettings newSettings) {
         try {
             long start = System.nanoTime();
-            DurableStore opened = DurableStore.open(newSettings);
+            DurableStore opened = openWhenUnlocked(newSettings);
             long millis = (System.nanoTime() - start) / 1_000_000;
             LOG.info("Store of {} records loaded in {} ms", opened.recordCount(), millis);
             store = opened;
+            if (isDeactivated) {
+                opened.close();
+                return;
+            }
             notReadyReason = null;
             registration = bundle.registerService(LocalStore.class, opened, new Hashtable<>());
         } catch (IOException | RuntimeException e) {
             onOpenFailed("the store cannot be opened: " + e.getMessage(), e);
+        }
+    }
+
+    /** The previous instance keeps the lock for as long as its disk does not respond. */
+    private DurableStore openWhenUnlocked(StoreSettings newSettings) throws IOException {
+        while (true) {
+            try {
+                return DurableStore.open(newSettings);
+            } catch (IOException e) {
+                if (isDeactivated || !(e.getCause() instanceof OverlappingFileLockException)) {
+                    throw e;
+                }
+                LockSupport.parkNanos(LOCK_RETRY_DELAY.toNanos());
+            }
         }
     }
 
@@ -108,13 +133,14 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     }
 
     /**
-     * Waits for loading to finish and closes the store, so that the next instance can lock the
-     * files.
+     * Waits some time for loading to finish and closes the store, so that the next instance can
+     * lock the files.
      */
     @Deactivate
     void deactivate() throws InterruptedException {
         settings.close();
-        loaderThread.join();
+        isDeactivated = true;
+        loaderThread.join(LOADER_TIMEOUT.toMillis());
         ServiceRegistration<LocalStore> registered = registration;
         if (registered != null) {
             registered.unregister();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.StoreException;
+import io.patchbay.support.journal.Disk;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +49,24 @@ class OverloadTest {
     void close() {
         releaseWriter.countDown();
         store.close();
+    }
+
+    @Test
+    void closeGivesUpOnStalledDiskAndQueuedCommitStillCompletes() throws Exception {
+        var queued = store.commit(List.of(Change.put("m", "queued", new byte[1])));
+        var writer = queued.thenApply(done -> Thread.currentThread()).toCompletableFuture();
+        Disk disk = Disk.open(directory);
+        Disk.Lease hung = disk.beginOperation();
+        try (disk;
+                hung) {
+            store.close();
+        }
+        assertThat(writer).isNotDone();
+
+        releaseWriter.countDown();
+        writer.join().join();
+        store = DurableStore.open(settings(LIMIT));
+        assertThat(store.map("m").get("queued")).isPresent();
     }
 
     @Test

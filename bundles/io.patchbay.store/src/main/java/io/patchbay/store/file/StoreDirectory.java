@@ -48,19 +48,22 @@ public final class StoreDirectory implements Closeable {
      * Locks the directory.
      *
      * @param path the directory, which is created if necessary
-     * @throws IOException if the directory is not accessible or already locked
+     * @throws IOException if the directory is not accessible or already locked. If this process has
+     *     the lock, the cause is an {@link OverlappingFileLockException}
      */
     public static StoreDirectory acquire(Path path) throws IOException {
         FileChannel lock = openLock(path);
+        OverlappingFileLockException cause = null;
         try {
             if (lock.tryLock() != null) {
                 return new StoreDirectory(path, lock);
             }
         } catch (OverlappingFileLockException lockedByThisProcess) {
-            // Reported below.
+            cause = lockedByThisProcess;
         }
         lock.close();
-        throw new IOException("the store in %s is in use by another process".formatted(path));
+        throw new IOException(
+                "the store in %s is in use by another process".formatted(path), cause);
     }
 
     private static FileChannel openLock(Path path) throws IOException {
