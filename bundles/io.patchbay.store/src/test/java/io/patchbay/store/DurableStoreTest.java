@@ -1,9 +1,12 @@
 package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,5 +48,27 @@ class DurableStoreTest extends StoreContract {
     static StoreSettings settings(Path directory) {
         return new StoreSettings(
                 directory, 4 << 20, 64 << 20, directory.resolve("backup"), Optional.empty());
+    }
+
+    @Test
+    void refusesBackupUntilDiskHasRoom(@TempDir Path base) throws Exception {
+        var other = new DataOwner(DataOwner.Kind.QUEUE, "other", "filler");
+        try (var store = DurableStore.open(settings(base.resolve("store")));
+                Disk disk = Disk.open(base)) {
+            // The credit allows a reservation beyond the size of any disk.
+            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), true);
+            Disk.Lease full = disk.tryReserve(other, 1L << 55, true);
+            credit.close();
+            try (full) {
+                assertThatThrownBy(
+                                () ->
+                                        store.backup(base.resolve("backup"))
+                                                .toCompletableFuture()
+                                                .join())
+                        .hasMessageContaining("no space");
+            }
+            assertThat(base.resolve("backup")).doesNotExist();
+            store.backup(base.resolve("backup")).toCompletableFuture().join();
+        }
     }
 }

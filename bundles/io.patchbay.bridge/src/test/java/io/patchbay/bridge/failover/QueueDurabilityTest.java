@@ -9,6 +9,7 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.journal.DamageReports;
 import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
 import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -383,5 +384,30 @@ class QueueDurabilityTest {
         drain("n2");
 
         assertThat(cluster.received).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+    }
+
+    @Test
+    void refusesCopiesAndDeadLettersUntilDiskHasRoom() throws Exception {
+        var other = new DataOwner(DataOwner.Kind.QUEUE, "other", "filler");
+        try (Disk disk = Disk.open(directory)) {
+            // The credit allows a reservation beyond the size of any disk.
+            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), true);
+            Disk.Lease full = disk.tryReserve(other, 1L << 55, true);
+            credit.close();
+            try (full) {
+                List<DeadLetter> batch = List.of(DeadLetter.of("refused", new byte[1]));
+                assertThatThrownBy(() -> node("n1").deadLetters.add(batch))
+                        .hasMessageContaining("disk limit");
+                assertThatThrownBy(() -> node("n1").deadLetters.addFromQueue(batch))
+                        .hasMessageContaining("disk limit");
+                node("n1").publish(6);
+                cluster.advanceSeconds(1);
+                assertThat(node("n1").replicationStatus().follower()).isEmpty();
+            }
+            node("n1").deadLetters.add(List.of(DeadLetter.of("c", new byte[1])));
+            cluster.advanceSeconds(35);
+            assertThat(node("n1").replicationStatus().unreplicatedBytes()).isZero();
+            assertThat(drain("n1")).containsExactly("a", "b", "c");
+        }
     }
 }

@@ -3,6 +3,9 @@ package io.patchbay.deployer.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.journal.Disk;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -370,5 +373,22 @@ class BundleRepositoryTest {
         repository.keepRunning(running, failed);
 
         assertSelected("2.0.0", "deploy/a.jar");
+    }
+
+    @Test
+    void refusesUploadUntilDiskHasRoom() throws Exception {
+        var other = new DataOwner(DataOwner.Kind.QUEUE, "other", "filler");
+        try (Disk disk = Disk.open(base)) {
+            // The credit allows a reservation beyond the size of any disk.
+            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), true);
+            Disk.Lease full = disk.tryReserve(other, 1L << 55, true);
+            credit.close();
+            try (full) {
+                assertThatThrownBy(() -> repository.add(jar("1.0.0"), name -> {}))
+                        .hasMessageContaining("no space");
+            }
+            assertThat(base.resolve("deploy")).isEmptyDirectory();
+            repository.add(jar("1.0.0"), name -> {});
+        }
     }
 }

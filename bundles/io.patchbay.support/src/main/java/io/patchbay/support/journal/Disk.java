@@ -53,6 +53,9 @@ public final class Disk implements AutoCloseable {
         File existing = DiskMonitor.nearestExisting(file.toAbsolutePath()).toFile();
         long reserve = DiskBudget.reserveOf(existing.getTotalSpace());
         long free = existing.getUsableSpace();
+        try (Disk disk = open(existing.toPath())) {
+            free = Math.max(0, free - disk.budget().reservedBytes());
+        }
         if (reserve > 0 && bytes > free - reserve) {
             throw new IOException(
                     "no space for %d bytes in %s: %d bytes are free, and %d are reserved for the store"

@@ -118,6 +118,10 @@ final class DiskBudget {
         account(owner).limitBytes = bytes;
     }
 
+    synchronized long reservedBytes() {
+        return reservedBytes;
+    }
+
     private long poolBytes() {
         return spareBytes() + reservedBytes + usedBytes;
     }
