@@ -27,7 +27,7 @@ record RouterProcess(Environment environment, LocalInstance instance) {
     private static final int LOG_TAIL_LINES = 20;
     private static final Pattern STORE_DAMAGE =
             Pattern.compile(
-                    "Found damage in store |^\\W*(A cluster node repairs|To .*patchbay store )");
+                    "Found damage in store |^\\W*(A cluster node repairs|To .*store [^;]*$)");
 
     /**
      * Returns a builder for {@code bin/patchbay} that uses this process's Java and the
@@ -114,6 +114,7 @@ record RouterProcess(Environment environment, LocalInstance instance) {
         try {
             readConsole().stream()
                     .filter(STORE_DAMAGE.asPredicate())
+                    .map(String::strip)
                     .filter(printed::add)
                     .forEach(environment.terminal()::info);
         } catch (IOException expectedDuringRotation) {
