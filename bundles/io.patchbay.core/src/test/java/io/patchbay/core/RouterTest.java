@@ -244,6 +244,15 @@ class RouterTest {
     }
 
     @Test
+    void stopsServingOnShutdown() {
+        assertThat(router.newLocalSessions().isServing(Uri.of(RouterKit.REALM))).isTrue();
+
+        runWhileAdvancingLoop(router::drain);
+
+        assertThat(router.newLocalSessions().isServing(Uri.of(RouterKit.REALM))).isFalse();
+    }
+
+    @Test
     void sendsGoodbyeOnShutdownIfConfigured() {
         router.modified(Map.of("shutdown.goodbye", "true"));
         TestClient client = hello(TestClient.ALL_ROLES);

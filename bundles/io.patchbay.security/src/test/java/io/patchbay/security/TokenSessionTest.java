@@ -222,7 +222,8 @@ class TokenSessionTest {
                         .orElseThrow();
         Session session = login("joe", "oauth2", issued.accessToken());
 
-        done(node.tokens.refresh(REALM, "app", issued.refreshToken().orElseThrow()));
+        var next = done(node.tokens.refresh(REALM, "app", issued.refreshToken().orElseThrow()));
+        done(node.tokens.refresh(REALM, "app", next.orElseThrow().refreshToken().orElseThrow()));
         node.settle();
         assertThat(node.sessions).contains(session);
 

@@ -266,7 +266,9 @@ class OAuthIT {
         Map<?, ?> first = tokens(JANE + "&client_device_id=tablet");
         String refresh = "grant_type=refresh_token&refresh_token=" + first.get("refresh_token");
 
+        tokens(refresh);
         Map<?, ?> second = tokens(refresh);
+        tokens("grant_type=refresh_token&refresh_token=" + second.get("refresh_token"));
         assertThat(isActive(second.get("access_token"))).isTrue();
 
         assertThat(error(refresh)).isEqualTo("invalid_grant");

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -576,6 +577,65 @@ class LaggingNodeIT {
         cluster.heal();
 
         assertThat(cluster.nodes()).allMatch(node -> has(node, Access.TOKEN));
+    }
+
+    private String refresh(SimulatedNode node, String token) {
+        TokenResponse response = node.await(node.tokens.refresh(REALM, "app", token)).orElseThrow();
+        secret = response.accessToken();
+        return response.refreshToken().orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, true", "50, 1, true", "50, 20, true", "80, 0, false", "80, 3, false"})
+    void keepsGrantOnlyIfAnotherNodeRepeatsRefreshInTime(
+            long delayS, int laterRefreshes, boolean isKept) {
+        String token = issue(Use.FIRST_REFRESH);
+        cluster.heal();
+        cluster.isolate(lagging);
+        refresh(issuer, token);
+        cluster.now += delayS * 1000;
+        for (int i = 0; i <= laterRefreshes; i++) {
+            token = refresh(lagging, token);
+            cluster.now += 20_000;
+        }
+        cluster.heal();
+
+        assertThat(cluster.nodes()).allMatch(node -> has(node, Access.TOKEN) == isKept);
+        assertThat(issuer.await(issuer.tokens.refresh(REALM, "app", token)).isPresent())
+                .isEqualTo(isKept);
+    }
+
+    @Test
+    void waitsForFurthestOfConcurrentRefreshes() {
+        String first = issue(Use.FIRST_REFRESH);
+        cluster.heal();
+        String second = refresh(lagging, first);
+        refresh(lagging, second);
+        cluster.dropMessages();
+        refresh(issuer, first);
+        cluster.deliverOne();
+
+        String third = refresh(lagging, second);
+
+        assertUnavailable(present(issuer.impatientAuthority, Use.LATER_REFRESH, third)::join);
+    }
+
+    @Test
+    void revokesGrantWhoseCodeWasRedeemedOnTwoNodes() {
+        String code = issue(Use.CODE);
+        cluster.heal();
+        cluster.isolate(lagging);
+        for (SimulatedNode node : cluster.nodes()) {
+            secret =
+                    node.await(
+                                    node.tokens.redeemCode(
+                                            REALM, "app", code, REDIRECT_URI, CODE_VERIFIER))
+                            .orElseThrow()
+                            .accessToken();
+        }
+        cluster.heal();
+
+        assertThat(cluster.nodes()).noneMatch(node -> has(node, Access.TOKEN));
     }
 
     @Test

@@ -32,8 +32,8 @@ public interface AccessTokens {
     CompletionStage<Optional<TokenResponse>> grant(Uri realm, Grant grant);
 
     /**
-     * Exchanges a client's single-use refresh token for new tokens. Reusing a refresh token revokes
-     * its grant.
+     * Exchanges a client's refresh token for new tokens. The exchange can be repeated for one
+     * minute, on any node, until the new refresh token is used. Any other reuse revokes the grant.
      *
      * @param options the scopes narrow only the new access token, not the grant
      * @return the new tokens, or empty if the refresh token is invalid. Fails with {@link

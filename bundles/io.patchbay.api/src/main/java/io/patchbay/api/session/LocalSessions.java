@@ -82,9 +82,10 @@ public interface LocalSessions {
     }
 
     /**
-     * Returns whether this node serves the clients of a realm. It does not while it is isolated
-     * from its cluster or catching up, because it may have missed a revocation. {@link #join}
-     * checks this itself; code that issues credentials without a session must ask.
+     * Returns whether this node serves the clients of a realm. It does not while it starts or
+     * stops, nor while it is isolated from its cluster or catching up, because it may have missed a
+     * revocation. {@link #join} checks this itself; code that issues credentials without a session
+     * must ask.
      */
     default boolean isServing(Uri realm) {
         return true;

@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.Identity;
 import io.patchbay.spi.management.Outcome;
+import io.patchbay.spi.token.GrantRotation;
 import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.spi.token.TokenBinding;
@@ -128,7 +129,7 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
                         account.get().username(),
                         grant.client(),
                         grant.device().isEmpty() ? id : grant.device(),
-                        0,
+                        GrantRotation.INITIAL,
                         now,
                         now + lifetimeS,
                         grant.isRefreshable(),
@@ -255,10 +256,16 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
         return OAuthTokenVerifier.grant(authority.records(), claims)
                 .filter(
                         stored ->
-                                stored.generation() > generation
-                                        || (stored.generation() == generation
-                                                && isUsable(claims.realm(), stored)))
+                                stored.generation() == generation || isRepeated(stored, claims)
+                                        ? isUsable(claims.realm(), stored)
+                                        : stored.generation() > generation)
                 .isPresent();
+    }
+
+    private boolean isRepeated(StoredOAuthGrant stored, TokenClaims claims) {
+        return claims.isRefreshTokenOf(stored.client())
+                && stored.rotation()
+                        .isRepeatable(claims.generation().orElseThrow(), authority.now());
     }
 
     private boolean isUsable(Uri realm, StoredOAuthGrant stored) {
@@ -306,7 +313,8 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
     }
 
     /**
-     * Advances the grant's generation. Reuse of an old token indicates theft and revokes the grant.
+     * Advances the grant's generation, unless the latest refresh is repeated. Any other reuse of an
+     * old token indicates theft and revokes the grant.
      */
     private Optional<StoredOAuthGrant> rotateGrant(
             TokenRecords.Transaction transaction, Uri realm, TokenClaims claims) {
@@ -316,19 +324,27 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
         if (previous == null || previous.generation() < generation) {
             return Optional.empty();
         }
-        if (previous.generation() > generation || !isUsable(realm, previous)) {
+        boolean isRepeated = isRepeated(previous, claims);
+        if ((previous.generation() > generation && !isRepeated) || !isUsable(realm, previous)) {
             transaction.remove(previous.key(realm));
             return Optional.empty();
         }
+        if (isRepeated) {
+            // The successor is signed again, so the client may keep any of the responses.
+            return Optional.of(previous);
+        }
+        long now = authority.now();
         var next =
                 new StoredOAuthGrant(
                         previous.id(),
                         previous.username(),
                         previous.client(),
                         previous.device(),
-                        previous.generation() + 1,
-                        authority.now(),
-                        authority.now() + settings.get().refreshLifetime().toSeconds(),
+                        claims.binding().isPresent()
+                                ? previous.rotation().redeemed(now)
+                                : previous.rotation().refreshed(now),
+                        now,
+                        now + settings.get().refreshLifetime().toSeconds(),
                         true,
                         previous.binding(),
                         previous.clientAccount());

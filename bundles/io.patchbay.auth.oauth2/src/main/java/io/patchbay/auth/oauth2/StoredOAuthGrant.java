@@ -2,6 +2,7 @@ package io.patchbay.auth.oauth2;
 
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.spi.token.GrantRotation;
 import io.patchbay.spi.token.TokenBinding;
 import io.patchbay.spi.token.TokenKey;
 import io.patchbay.support.spec.UnknownFields;
@@ -16,7 +17,7 @@ import java.util.Map;
  *
  * @param id the grant ID that identifies the tokens
  * @param device the device that the client named, or else the grant ID; part of the record key
- * @param generation the refresh count; refresh tokens of other generations are invalid
+ * @param rotation determines which refresh tokens are valid
  * @param issuedAt the issue time, in seconds since the epoch
  * @param expiresAt the expiry time of the longest-lived token
  * @param isRefreshable whether the grant has a refresh token
@@ -28,7 +29,7 @@ record StoredOAuthGrant(
         String username,
         String client,
         String device,
-        long generation,
+        GrantRotation rotation,
         long issuedAt,
         long expiresAt,
         boolean isRefreshable,
@@ -41,7 +42,7 @@ record StoredOAuthGrant(
                 json.get("username").asString(),
                 json.get("client").asString(),
                 json.get("device").asString(),
-                json.get("generation").asLong(),
+                GrantRotation.read(json),
                 json.get("issued_at").asLong(),
                 json.get("expires_at").asLong(),
                 json.get("refreshable").asBoolean(false),
@@ -49,9 +50,13 @@ record StoredOAuthGrant(
                 json.get("client_account").asString(""));
     }
 
+    long generation() {
+        return rotation.generation();
+    }
+
     Map<String, Object> toJson() {
         Map<String, Object> json = view();
-        json.put("generation", generation);
+        rotation.write(json);
         binding.write(json);
         json.put("client_account", clientAccount);
         return json;

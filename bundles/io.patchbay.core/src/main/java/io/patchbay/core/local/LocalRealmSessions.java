@@ -86,7 +86,9 @@ public final class LocalRealmSessions implements LocalSessions {
 
     @Override
     public boolean isServing(Uri realm) {
-        return handshakeService.gate().refusal(realm).isEmpty();
+        return !host.isDraining()
+                && realms.areLoaded()
+                && handshakeService.gate().refusal(realm).isEmpty();
     }
 
     @Override

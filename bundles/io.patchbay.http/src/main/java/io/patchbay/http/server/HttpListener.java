@@ -160,6 +160,8 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     @Override
     public void stopAccepting() {
+        // Shutdown removes the routes while connections remain, which must get 503 instead of 404.
+        routeTable.deploymentStarted();
         listener.stopAccepting();
     }
 

@@ -49,6 +49,19 @@ class DeploymentTest {
     }
 
     @Test
+    void asksForRetryOnOpenConnectionDuringShutdown() throws IOException {
+        String request = "GET /missing HTTP/1.1\r\nHost: a\r\n\r\n";
+        fixture.mountEcho("/echo");
+        try (RawHttpClient client = fixture.connect()) {
+            assertThat(client.send(request).readResponse()).startsWith("HTTP/1.1 404");
+
+            fixture.listener().stopAccepting();
+
+            assertThat(client.send(request).readResponse()).startsWith("HTTP/1.1 503");
+        }
+    }
+
+    @Test
     void pingAnswersOnlyGetAndHead() throws IOException {
         fixture.listener().bindRoute(new PingRoute(), ListenerFixture.PUBLIC);
         fixture.listener().bindDeployment(DEPLOYMENT);

@@ -6,6 +6,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRevision;
 import io.patchbay.spi.store.MergeRule;
+import io.patchbay.spi.token.GrantRotation;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -13,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -154,18 +156,43 @@ public final class SecurityMergeRule implements MergeRule {
     }
 
     /**
-     * Keeps the latest new OAuth 2 grant. A refresh that is concurrent with any other change is
-     * revoked: either its token was used twice, or its grant was replaced and possibly revoked.
+     * Keeps the latest new OAuth 2 grant, or else the furthest refresh. Concurrent refreshes are
+     * revoked if a token was reused, or if one's grant was replaced and possibly revoked.
      */
     private static Optional<RecordEnvelope> mergeTokens(
             RecordId id, List<RecordEnvelope> versions) {
-        return versions.reversed().stream()
-                .filter(
-                        version ->
-                                RecordView.parse(
-                                        id,
-                                        version.payload(),
-                                        json -> json.get("generation").asLong() == 0))
-                .findFirst();
+        List<GrantVersion> grants =
+                versions.reversed().stream()
+                        .map(version -> GrantVersion.read(id, version))
+                        .toList();
+        Optional<GrantVersion> created =
+                grants.stream().filter(grant -> grant.generation() == 0).findFirst();
+        if (created.isPresent()
+                || grants.stream()
+                        .anyMatch(grant -> grants.stream().anyMatch(grant::conflictsWith))) {
+            return created.map(GrantVersion::envelope);
+        }
+        return grants.stream()
+                .max(Comparator.comparingLong(GrantVersion::generation))
+                .map(GrantVersion::envelope);
+    }
+
+    private record GrantVersion(RecordEnvelope envelope, String id, GrantRotation rotation) {
+        static GrantVersion read(RecordId id, RecordEnvelope envelope) {
+            return RecordView.parse(
+                    id,
+                    envelope.payload(),
+                    json ->
+                            new GrantVersion(
+                                    envelope, json.get("id").asString(), GrantRotation.read(json)));
+        }
+
+        long generation() {
+            return rotation.generation();
+        }
+
+        boolean conflictsWith(GrantVersion other) {
+            return !id.equals(other.id) || rotation.conflictsWith(other.rotation);
+        }
     }
 }

@@ -89,8 +89,9 @@ class SecurityMergeRuleTest {
     }
 
     @Test
-    void revokesOAuthGrantThatWasRefreshedOnTwoNodes() {
-        Map<String, Object> refreshed = Map.of("id", "a", "generation", 1);
+    void revokesDifferentOAuthGrantsThatWereBothRefreshed() {
+        Map<String, Object> refreshed =
+                Map.of("id", "a", "generation", 1, "rotated_at", List.of(5));
 
         assertThat(
                         merge(
@@ -101,7 +102,7 @@ class SecurityMergeRuleTest {
                                                 "alice",
                                                 List.of("app", "all"))),
                                 refreshed,
-                                refreshed))
+                                Map.of("id", "b", "generation", 1, "rotated_at", List.of(5))))
                 .isNull();
     }
 

@@ -147,9 +147,26 @@ class OAuthTokenIssuerTest {
     }
 
     @Test
+    void repeatsRefreshUntilSuccessorIsUsed() {
+        String token = refreshToken(grant("app", "d1"));
+        TokenResponse first = refresh("app", token).orElseThrow();
+        TokenResponse second = refresh("app", token).orElseThrow();
+        TokenResponse third = refresh("app", token).orElseThrow();
+        TokenResponse next = refresh("app", refreshToken(second)).orElseThrow();
+        assertThat(List.of(first, second, third, next)).allMatch(this::isValid);
+
+        assertThat(refresh("app", token)).isEmpty();
+
+        assertThat(List.of(first, second, third, next)).noneMatch(this::isValid);
+    }
+
+    @Test
     void refreshTokenReuseRevokesGrant() {
         TokenResponse response = grant("app", "d1");
         TokenResponse next = refresh("app", refreshToken(response)).orElseThrow();
+        now = now.plusSeconds(60);
+        assertThat(refresh("app", refreshToken(response))).isPresent();
+        now = now.plusSeconds(1);
 
         assertThat(refresh("app", refreshToken(response))).isEmpty();
 

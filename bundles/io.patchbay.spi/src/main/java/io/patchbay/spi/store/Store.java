@@ -126,8 +126,8 @@ public interface Store {
     }
 
     /**
-     * Returns an opaque name for the latest change of a record, for {@link #hasReceived} on other
-     * nodes. Empty if the record is not replicated.
+     * Returns an opaque name for the latest change of a record and those concurrent with it, for
+     * {@link #hasReceived} on other nodes. Empty if the record is not replicated.
      */
     default String version(String map, String key) {
         return "";

@@ -14,8 +14,8 @@ import java.util.function.Function;
  * {@code id}, the fields of its {@link TokenBinding} and any fields of its issuer. One that the
  * parser rejects counts as absent.
  *
- * <p>A grant also has a {@code generation}, the number of its refreshes. A refresh that is
- * concurrent with a change on another node revokes the grant.
+ * <p>A grant also has the fields of its {@link GrantRotation}, by which concurrent refreshes are
+ * merged.
  */
 public interface TokenRecords {
     /**

@@ -6,6 +6,8 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells from the committed metadata whether a change has reached this node. Unlike a {@link
@@ -15,13 +17,17 @@ public record RecordReceipts(ReplicaStorage storage) {
     private static final String RESTORE_MAP = "replication.restore";
     private static final String RESTORE_KEY = "last";
 
+    /** Bounds the work for an untrusted version. */
+    private static final int MAX_DOTS = 4;
+
     /** See {@link Store#version}. */
     public String version(String map, String key) {
         return new WriteBatch(storage)
                 .entry(new RecordKey(map, key)).versions().stream()
-                        .max(RecordVersion.BY_TIMESTAMP)
+                        .sorted(RecordVersion.BY_TIMESTAMP.reversed())
+                        .limit(MAX_DOTS)
                         .map(version -> version.dot().toString())
-                        .orElse("");
+                        .collect(Collectors.joining(","));
     }
 
     /** See {@link Store#isSettled}. */
@@ -46,6 +52,11 @@ public record RecordReceipts(ReplicaStorage storage) {
 
     /** See {@link Store#hasReceived}. */
     public boolean hasReceived(String map, String key, String version) {
+        return Stream.of(version.split(",", MAX_DOTS))
+                .allMatch(dot -> hasReceivedDot(map, key, dot));
+    }
+
+    private boolean hasReceivedDot(String map, String key, String version) {
         VersionDot dot;
         try {
             int end = version.lastIndexOf('.');
