@@ -5,6 +5,7 @@ import io.patchbay.api.auth.Principal;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.spi.realm.Conventions;
 import io.patchbay.spi.realm.DisclosurePolicy;
@@ -132,5 +133,15 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     @Override
     public boolean confirmJoin(Identity admitted) {
         return true;
+    }
+
+    @Override
+    public CompletionStage<Principal> renewalPrincipal(String method, long session, Dict details) {
+        return principal(method, session, details);
+    }
+
+    @Override
+    public JoinDecision authorizeRenewal(Session session, Identity authenticated, long now) {
+        return authorizeJoin(authenticated, Dict.EMPTY);
     }
 }

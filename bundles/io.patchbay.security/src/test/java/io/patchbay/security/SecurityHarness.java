@@ -24,6 +24,7 @@ import io.patchbay.security.operation.SessionCloser;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.TokenSessionCloser;
+import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
@@ -176,6 +177,10 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
         var session = new TestSession(++lastSessionId, realm, identity, realms);
         sessions.add(session);
         return session;
+    }
+
+    void remove(RecordId id) {
+        done(executor.execute((transaction, events) -> transaction.remove(id)));
     }
 
     Set<String> procedureNames() {

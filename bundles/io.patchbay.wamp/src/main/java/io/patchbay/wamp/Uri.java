@@ -25,7 +25,7 @@ public final class Uri implements Comparable<Uri>, HeapSized {
     private static final int RESERVED = 8;
 
     private static final String[] RESERVED_NAMESPACES = {
-        "wamp", "bondy", "com.bondy", "com.leapsight.bondy"
+        "wamp", "bondy", "com.bondy", "com.leapsight.bondy", "patchbay.session"
     };
 
     private static final int HASH_PRIME = Integer.MAX_VALUE;
@@ -83,7 +83,8 @@ public final class Uri implements Comparable<Uri>, HeapSized {
 
     /**
      * Returns whether this URI is in a namespace reserved for the protocol ({@code wamp}) or for
-     * router management ({@code bondy}, {@code com.bondy}, {@code com.leapsight.bondy}).
+     * router management ({@code bondy}, {@code com.bondy}, {@code com.leapsight.bondy}, {@code
+     * patchbay.session}).
      */
     public boolean isReserved() {
         return (flags & RESERVED) != 0;

@@ -110,6 +110,10 @@ class JwtIT {
     }
 
     private static String token(ECKey key, String issuer) throws Exception {
+        return token(key, issuer, "app");
+    }
+
+    private static String token(ECKey key, String issuer, String client) throws Exception {
         var token =
                 new SignedJWT(
                         new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
@@ -117,6 +121,7 @@ class JwtIT {
                                 .issuer(issuer)
                                 .audience("router")
                                 .subject("joe")
+                                .claim("azp", client)
                                 .claim("roles", List.of("ops"))
                                 .expirationTime(Date.from(Instant.now().plusSeconds(600)))
                                 .build());
@@ -187,5 +192,29 @@ class JwtIT {
 
         assertThat(authenticate(port, token(discoveredKey)).get(2))
                 .isEqualTo(Wamp.AUTHENTICATION_FAILED);
+    }
+
+    @Test
+    void renewsSessionOnlyWithTokenOfSameClient() throws Exception {
+        int port = router.port("rawsocket-default");
+        String issuer = baseUrl(discovered);
+        eventually().until(() -> isAccepted(port, token(discoveredKey, issuer)));
+        try (Client client =
+                Client.wrap(RawSocketClientConnection.connect(port, Format.JSON), Format.JSON)) {
+            client.send(
+                    Wamp.HELLO,
+                    "com.acme",
+                    Map.of("roles", Map.of("caller", Map.of()), "authmethods", List.of("jwt")));
+            client.expect(Wamp.CHALLENGE);
+            client.send(Wamp.AUTHENTICATE, token(discoveredKey, issuer), Map.of());
+            client.expect(Wamp.WELCOME);
+
+            String renew = "patchbay.session.renew";
+            client.request(
+                    Wamp.CALL, Map.of(), renew, List.of(token(discoveredKey, issuer, "other")));
+            assertThat(client.expect(Wamp.ERROR).get(4)).isEqualTo(Wamp.AUTHENTICATION_FAILED);
+            client.request(Wamp.CALL, Map.of(), renew, List.of(token(discoveredKey, issuer)));
+            client.expect(Wamp.RESULT);
+        }
     }
 }

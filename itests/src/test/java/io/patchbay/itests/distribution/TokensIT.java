@@ -490,4 +490,39 @@ class TokensIT {
             result(joe, change, List.of("com.acme", "Joe", password, password), Map.of());
         }
     }
+
+    private static void assertRenews(Client client, String credential) throws IOException {
+        String renew = "patchbay.session.renew";
+        assertThat(error(client, renew, List.of("nonsense"), Map.of()))
+                .isEqualTo(Wamp.AUTHENTICATION_FAILED);
+        List<Object> response = call(client, renew, List.of(credential), Map.of());
+        assertThat(response.getFirst()).as("%s", response).isEqualTo((long) Wamp.RESULT);
+        Map<?, ?> result = (Map<?, ?>) ((List<?>) response.get(3)).getFirst();
+        assertThat((long) result.get("expires_in")).isGreaterThan(600);
+        assertThat(router.log()).doesNotContain(credential);
+    }
+
+    @Test
+    void renewsSessionsWithoutGrant() throws Exception {
+        try (Client owner =
+                join(
+                        "com.api",
+                        "oauth2",
+                        "owner",
+                        (String) requestTokens("first").get("access_token"))) {
+            assertRenews(owner, (String) requestTokens("second").get("access_token"));
+        }
+        try (Client jane = join("com.acme", "password", "jane", "correct horse")) {
+            String first = ticket(jane, Map.of("device_id", "first", "expiry_time_secs", 600));
+            String second = ticket(jane, Map.of("device_id", "second"));
+            String local = ticket(jane, Map.of("device_id", "local", "allow_sso", false));
+            try (Client session = join("com.acme", "ticket", "jane", first)) {
+                assertThat(error(session, "patchbay.session.renew", List.of(local), Map.of()))
+                        .isEqualTo(Wamp.AUTHENTICATION_FAILED);
+                assertRenews(session, second);
+                result(jane, "bondy.ticket.revoke", List.of(second), Map.of());
+                assertKilled(session, "was revoked");
+            }
+        }
+    }
 }

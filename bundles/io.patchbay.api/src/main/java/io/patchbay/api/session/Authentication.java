@@ -5,6 +5,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The facts that a realm verified when it admitted an {@link Identity}. Later decisions use this
@@ -22,6 +23,11 @@ import java.util.List;
  *     {@link #NO_EXPIRY}. It limits the session and the tickets that the session issues
  * @param token the stored record of the presented ticket or token; null if the realm did not issue
  *     the credential, and in copies on other nodes
+ * @param client the application to which the credential was issued; empty if it names none, and in
+ *     copies on other nodes
+ * @param predecessors the tickets and grants that the session presented before it was renewed, each
+ *     with the time until which its revocation ends the session, in seconds since the epoch; empty
+ *     in copies on other nodes
  */
 public record Authentication(
         Uri realm,
@@ -29,12 +35,26 @@ public record Authentication(
         String credentials,
         @Nullable List<String> roleLimit,
         long expiresAt,
-        @Nullable TokenRecord token) {
+        @Nullable TokenRecord token,
+        String client,
+        Map<TokenRecord, Long> predecessors) {
     /** The value of {@code expiresAt} that sets no limit. Exact in every serializer. */
     public static final long NO_EXPIRY = 1L << 53;
 
     public Authentication {
         roleLimit = roleLimit == null ? null : List.copyOf(roleLimit);
+        predecessors = Map.copyOf(predecessors);
+    }
+
+    /** Creates the record of a login with a credential that names no client. */
+    public Authentication(
+            Uri realm,
+            String account,
+            String credentials,
+            @Nullable List<String> roleLimit,
+            long expiresAt,
+            @Nullable TokenRecord token) {
+        this(realm, account, credentials, roleLimit, expiresAt, token, "", Map.of());
     }
 
     /** Creates the record of a login without a ticket or token of the realm. */
@@ -67,7 +87,16 @@ public record Authentication(
 
     /** Returns a copy that refers to the given ticket or grant. */
     public Authentication withToken(@Nullable TokenRecord presented) {
-        return new Authentication(realm, account, credentials, roleLimit, expiresAt, presented);
+        return new Authentication(
+                realm, account, credentials, roleLimit, expiresAt, presented, client, predecessors);
+    }
+
+    /**
+     * Returns a copy with the given client. Only a credential of that client renews the session.
+     */
+    public Authentication withClient(String id) {
+        return new Authentication(
+                realm, account, credentials, roleLimit, expiresAt, token, id, predecessors);
     }
 
     /**

@@ -22,6 +22,7 @@ public interface Session {
 
     Uri realm();
 
+    /** Returns the identity. Only its {@code authentication} changes, at each renewal. */
     Identity identity();
 
     ConnectionInfo connection();

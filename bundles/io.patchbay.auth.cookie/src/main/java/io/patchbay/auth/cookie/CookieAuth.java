@@ -4,6 +4,7 @@ import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
+import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -12,6 +13,7 @@ import io.patchbay.wamp.Uri;
 import org.osgi.service.component.annotations.Component;
 
 import java.util.Locale;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The {@code cookie} authentication method. Verifies the ticket in a cookie that was sent when the
@@ -36,9 +38,18 @@ public final class CookieAuth implements AuthMethod {
     public AuthExchange begin(AuthRequest request) {
         String ticket =
                 request.connection().cookies().getOrDefault(cookieName(request.realm()), "");
-        return () ->
-                request.principal()
-                        .verifyToken(TokenKind.TICKET, ticket, NAME)
-                        .thenApply(AuthOutcome::of);
+        return () -> verify(request, ticket);
+    }
+
+    /** The cookies of an open connection cannot change, so the client presents the new ticket. */
+    @Override
+    public AuthExchange beginRenewal(AuthRequest request) {
+        return new PlainSecretExchange(ticket -> verify(request, ticket));
+    }
+
+    private static CompletionStage<AuthOutcome> verify(AuthRequest request, String ticket) {
+        return request.principal()
+                .verifyToken(TokenKind.TICKET, ticket, NAME)
+                .thenApply(AuthOutcome::of);
     }
 }

@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
 
 import java.text.ParseException;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Verifies the tokens of one issuer and maps their claims to a subject. Thread-safe; blocks while
@@ -64,7 +66,7 @@ final class JwtSubjectResolver {
                                     () ->
                                             new BadJOSEException(
                                                     "The subject is invalid or has no accepted role"));
-            return Optional.of(new JwtSubject(user, sessionEnd(claims)));
+            return Optional.of(new JwtSubject(user, sessionEnd(claims), client(claims)));
         } catch (IssuerException e) {
             if (LOG_THROTTLE.tryAcquire(settings.issuer(), System.nanoTime())) {
                 LOG.warn(
@@ -87,5 +89,15 @@ final class JwtSubjectResolver {
         return expiresAt > Instant.now().getEpochSecond()
                 ? expiresAt
                 : expiresAt + settings.clockSkewS();
+    }
+
+    /** Reads the claim of RFC 9068, OpenID Connect, Okta or Microsoft Entra ID. */
+    private static String client(JWTClaimsSet claims) {
+        return Stream.of("client_id", "azp", "cid", "appid")
+                .map(claims::getClaim)
+                .filter(Objects::nonNull)
+                .map(String::valueOf)
+                .findFirst()
+                .orElse("");
     }
 }

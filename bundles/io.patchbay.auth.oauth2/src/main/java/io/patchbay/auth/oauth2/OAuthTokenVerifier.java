@@ -82,6 +82,8 @@ record OAuthTokenVerifier(TokenAuthority authority) {
                         claims.expiresAt(),
                         authority.reference(claims.key(), stored.id()));
         Dict extra = Dict.of(TokenClaims.CLIENT, stored.client());
-        return Optional.of(new TokenSubject(stored.username(), List.of(), verified, extra));
+        return Optional.of(
+                new TokenSubject(
+                        stored.username(), List.of(), verified.withClient(stored.client()), extra));
     }
 }

@@ -94,7 +94,8 @@ record TicketVerifier(TokenAuthority authority) {
                         binding.roleLimit(realm),
                         ticket.expiresAt(),
                         reference(ticket));
-        return Optional.of(TokenSubject.ofUser(ticket.authid(), verified));
+        String client = Objects.requireNonNullElse(ticket.scope().clientId(), "");
+        return Optional.of(TokenSubject.ofUser(ticket.authid(), verified.withClient(client)));
     }
 
     /** Only a password or key of the SSO realm proves anything to the other realms. */

@@ -4,6 +4,7 @@ import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.Principal;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
@@ -11,6 +12,7 @@ import io.patchbay.core.connection.HandshakeService.NamedMethod;
 import io.patchbay.core.quota.QuotaExceededException;
 import io.patchbay.core.quota.SessionQuota;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
@@ -408,6 +410,15 @@ public final class Handshake {
     /** Returns the client's name for the authentication method, if it used a dialect. */
     Optional<String> dialect() {
         return offeredName.equals(method) ? Optional.empty() : Optional.of(offeredName);
+    }
+
+    /** Lets the admitted session renew its credential, if that expires. */
+    void enableRenewal(RealmSession member) {
+        Authentication verified = member.session().identity().authentication();
+        if (verified != null && verified.expiresAt() < Authentication.NO_EXPIRY) {
+            member.setRenewal(
+                    new SessionRenewal(service, member, offeredName, hello.details())::handle);
+        }
     }
 
     private void completeWithoutSession(Identity identity) {

@@ -313,6 +313,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         RouterSession joined = Objects.requireNonNull(member).session();
         connection.chargeTo(joined.realm(), joined.id());
         connection.markAuthenticated();
+        Objects.requireNonNull(handshake).enableRenewal(member);
         Dict details = handshakeService.welcomeDetails(joined, Objects.requireNonNull(handshake));
         if (output.send(new Welcome(joined.id(), details))) {
             cancelDeadline();

@@ -32,6 +32,7 @@ import io.patchbay.wamp.codec.ProtocolViolationException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A session's membership in a realm. Checks the client's messages for request ID order and disabled
@@ -40,6 +41,9 @@ import java.util.concurrent.CompletableFuture;
 public final class RealmSession implements OutboundQueue.GapListener {
     /** Number of ended progressive calls whose late parts are recognized. */
     private static final int MAX_ENDED_PROGRESSIVE_CALLS = 10_000;
+
+    /** Bypasses the dealer, so that it needs no grant and no plug-in sees the credential. */
+    private static final Uri RENEW = Uri.of("patchbay.session.renew");
 
     private final RouterSession session;
     private final Realm realm;
@@ -56,6 +60,9 @@ public final class RealmSession implements OutboundQueue.GapListener {
 
     /** Created by the first progressive call. */
     private @Nullable ProgressiveCallTracker progressiveCalls;
+
+    /** Null unless the session has a connection and a credential that expires. */
+    private @Nullable Consumer<Message.Call> renewal;
 
     public RealmSession(Realm realm, RouterSession session) {
         this.realm = realm;
@@ -117,6 +124,16 @@ public final class RealmSession implements OutboundQueue.GapListener {
         }
     }
 
+    /** Sets the handler of the session's calls of {@code patchbay.session.renew}. */
+    public void setRenewal(Consumer<Message.Call> handler) {
+        renewal = handler;
+    }
+
+    /** Revokes the subscriptions and registrations that the session's grants no longer allow. */
+    public void reauthorize() {
+        ReauthorizationTask.start(this, null);
+    }
+
     /** Revokes a subscription and returns whether the session had it. */
     public boolean revokeSubscription(long id, @Nullable String reason) {
         return realm.broker().revoke(brokerSession, id, reason);
@@ -137,7 +154,10 @@ public final class RealmSession implements OutboundQueue.GapListener {
             requestQueue.add(message, this::handle);
             return;
         }
-        if (hasNewRoutes && message instanceof Message.Call && deferUntilRoutesApplied(message)) {
+        if (hasNewRoutes
+                && message instanceof Message.Call call
+                && !isRenewal(call)
+                && deferUntilRoutesApplied(message)) {
             return;
         }
         if (message instanceof Message.Publish publish && deferUntilHistoryWritable(publish)) {
@@ -331,6 +351,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
     private @Nullable AuthorizationRequest authorizationRequest(Message message) {
         try {
             return switch (message) {
+                case Message.Call m when isRenewal(m) -> null;
                 case Message.Call m when dealerSession.calls().get(m.request()) == null ->
                         session.authorizationRequest(
                                 Action.CALL, m.procedure(), MatchPolicy.EXACT, m.options());
@@ -409,8 +430,25 @@ public final class RealmSession implements OutboundQueue.GapListener {
             dealer.continueCall(pending, message);
         } else if (isContinuation || isLateContinuation(message)) {
             session.counters().lateCallPartsDropped.increment();
+        } else if (isRenewal(message)) {
+            renew(checkRequestId(message));
         } else {
             dealer.call(dealerSession, checkRequest(message, message.options()));
+        }
+    }
+
+    private static boolean isRenewal(Message.Call call) {
+        return call.procedure().isReserved() && call.procedure().equals(RENEW);
+    }
+
+    private void renew(Message.Call call) {
+        if (renewal == null) {
+            reject(
+                    call,
+                    WampError.AUTHENTICATION_FAILED,
+                    "this session has no credential to renew");
+        } else {
+            renewal.accept(call);
         }
     }
 

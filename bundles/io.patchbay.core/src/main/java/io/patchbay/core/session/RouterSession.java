@@ -44,9 +44,12 @@ public final class RouterSession implements Session, FlowControlled {
     /** The number of subscriptions, registrations or calls that are released without batching. */
     private static final int MAX_INLINE_CLEANUP = 1000;
 
+    /** The size of a reference to an earlier ticket or grant, without its key. */
+    private static final int PREDECESSOR_BYTES = 256;
+
     private final long id;
     private final RealmPolicy policy;
-    private final Identity identity;
+    private volatile Identity identity;
     private final ConnectionInfo connection;
     private final ClientFeatures features;
     private final SessionContext context;
@@ -139,6 +142,17 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Charges the session itself; {@link #close} releases it. */
     public void chargeSession() {
+        memory.account().reserve(SessionMemory.SESSION_BYTES + sizeOf(identity));
+    }
+
+    /** Applies the identity that the realm admitted in a renewal. */
+    public void renew(Identity renewed) {
+        memory.account().adjust(sizeOf(renewed) - sizeOf(identity));
+        identity = renewed;
+        authorization.refreshPermissions();
+    }
+
+    private static long sizeOf(Identity identity) {
         long roleBytes = identity.roles().isEmpty() ? 0 : DecodeBudget.sizeOf(identity.roles());
         // A token lists all its roles, even if the session activates only one.
         Authentication verified = identity.authentication();
@@ -146,12 +160,14 @@ public final class RouterSession implements Session, FlowControlled {
         if (roleLimit != null && roleLimit.size() > 1) {
             roleBytes += DecodeBudget.sizeOf(roleLimit);
         }
-        memory.account()
-                .reserve(
-                        SessionMemory.SESSION_BYTES
-                                + identity.authid().length()
-                                + identity.authextra().heapSize()
-                                + roleBytes);
+        long bytes = identity.authid().length() + identity.authextra().heapSize() + roleBytes;
+        if (verified != null) {
+            bytes += verified.client().length();
+            for (Authentication.TokenRecord token : verified.predecessors().keySet()) {
+                bytes += PREDECESSOR_BYTES + token.key().length();
+            }
+        }
+        return bytes;
     }
 
     /**

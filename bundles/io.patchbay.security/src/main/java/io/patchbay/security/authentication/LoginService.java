@@ -6,6 +6,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.password.FairExecutor;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.realm.LoginAttemptFactory;
 import io.patchbay.security.realm.StoredRealmSecurity;
@@ -18,6 +19,12 @@ import java.util.function.LongSupplier;
 
 /** Starts and throttles login attempts for all realms. Thread-safe. */
 public final class LoginService implements LoginAttemptFactory {
+    private static final int MAX_QUEUED_RENEWALS = 1000;
+
+    /** Not the pool for passwords, which unauthenticated clients can keep busy. */
+    final FairExecutor renewalExecutor =
+            new FairExecutor("patchbay-renewals", 1, MAX_QUEUED_RENEWALS);
+
     private final PasswordHashExecutor hashExecutor;
     final DynamicAuthenticator authenticator;
     final TokenResolver tokenResolver;

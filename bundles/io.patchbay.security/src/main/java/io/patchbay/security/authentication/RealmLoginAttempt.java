@@ -4,20 +4,24 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.auth.Principal;
+import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.EffectiveRealmPolicy;
+import io.patchbay.security.realm.RenewalPolicy;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.LoginRejectedException;
+import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Uri;
@@ -63,6 +67,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     private volatile LoginThrottle.@Nullable Client throttleClient;
     private volatile @Nullable String joinFailure;
 
+    private volatile boolean isRenewal;
     private final TokenAuthenticator tokenAuthenticator;
 
     RealmLoginAttempt(
@@ -78,7 +83,17 @@ final class RealmLoginAttempt implements LoginAttempt {
             loadAccount(authid);
         }
         this.tokenAuthenticator =
-                new TokenAuthenticator(service.tokenResolver, security.uri(), this::reloadUser);
+                new TokenAuthenticator(this::resolveToken, security.uri(), this::reloadUser);
+    }
+
+    /** A renewal needs no new connection, so a client could otherwise occupy its event loop. */
+    private CompletionStage<Optional<TokenSubject>> resolveToken(
+            Uri realm, TokenKind kind, String token) {
+        Supplier<CompletionStage<Optional<TokenSubject>>> resolve =
+                () -> service.tokenResolver.resolve(realm, kind, token);
+        return isRenewal
+                ? service.renewalExecutor.submit(realm, resolve).thenCompose(stage -> stage)
+                : resolve.get();
     }
 
     /** A new token may have arrived together with the changes that admit its user. */
@@ -382,6 +397,7 @@ final class RealmLoginAttempt implements LoginAttempt {
                             found ->
                                     found.authentication(
                                             realm, claimed.roleLimit(), claimed.expiresAt()))
+                    .map(bound -> bound.withClient(claimed.client()))
                     .map(authenticated::withAuthentication)
                     .orElse(authenticated);
         }
@@ -397,10 +413,23 @@ final class RealmLoginAttempt implements LoginAttempt {
                 || !security.watchToken(admitted)) {
             return false;
         }
-        if (admitted.authprovider().equals(Identity.REALM_USER)) {
+        if (!isRenewal && admitted.authprovider().equals(Identity.REALM_USER)) {
             service.loginListener.onLogin(security.uri(), admitted.authid());
         }
         return true;
+    }
+
+    @Override
+    public CompletionStage<Principal> renewalPrincipal(String method, long session, Dict details) {
+        isRenewal = true;
+        return principal(method, session, details);
+    }
+
+    @Override
+    public JoinDecision authorizeRenewal(Session session, Identity authenticated, long now) {
+        return authorizeJoin(authenticated, Dict.EMPTY) instanceof JoinDecision.Admitted fresh
+                ? new RenewalPolicy(security).decide(session, fresh.identity(), now)
+                : JoinDecision.AUTHENTICATION_FAILED;
     }
 
     private void recordSuccess(Identity identity) {

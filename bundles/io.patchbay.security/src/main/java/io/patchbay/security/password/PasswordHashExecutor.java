@@ -5,21 +5,11 @@ import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.concurrent.DedicatedEventLoop;
-import io.patchbay.support.concurrent.FairQueue;
-import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -35,23 +25,11 @@ public final class PasswordHashExecutor implements AutoCloseable {
     /** The maximum password length, in characters. */
     public static final int MAX_PASSWORD_LENGTH = 254;
 
-    private static final int KEEP_ALIVE_S = 10;
     private final SaltGenerator randomSalts = SaltGenerator.random();
     private final LongAdder hashCount = new LongAdder();
-    private final LongAdder overloaded = new LongAdder();
     private final LongAdder cacheHits = new LongAdder();
     private final VerifiedPasswordCache cache;
-    private final FairQueue<Task<?>> queue;
-
-    /** Has one call of {@link #runNext} for each queued task. */
-    private final ThreadPoolExecutor workers;
-
-    private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
-        @SuppressWarnings("FutureReturnValueIgnored") // the submitter has the result
-        void run() {
-            result.completeAsync(work, Runnable::run);
-        }
-    }
+    private final FairExecutor workers;
 
     /** The limits of the thread pool. */
     public record Limits(
@@ -81,16 +59,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
 
     public PasswordHashExecutor(Limits limits, VerifiedPasswordCache cache) {
         this.cache = cache;
-        queue = new FairQueue<>(limits.queueCapacity());
-        workers =
-                new ThreadPoolExecutor(
-                        limits.threads(),
-                        limits.threads(),
-                        KEEP_ALIVE_S,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        DedicatedEventLoop.daemonThreads("patchbay-passwords"));
-        workers.allowCoreThreadTimeOut(true);
+        workers = new FairExecutor("patchbay-passwords", limits.threads(), limits.queueCapacity());
     }
 
     /**
@@ -150,27 +119,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
 
     /** Runs a task on the pool, or fails if the realm's share of the queue is full. */
     <T> CompletionStage<T> submit(Uri realm, Supplier<T> work) {
-        var task = new Task<>(work, new CompletableFuture<T>());
-        for (Task<?> rejected : enqueue(realm, task)) {
-            overloaded.increment();
-            rejected.result.completeExceptionally(
-                    new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
-        }
-        return task.result;
-    }
-
-    /** Returns the tasks that have lost their place in the queue, of which there is at most one. */
-    private synchronized List<Task<?>> enqueue(Uri realm, Task<?> task) {
-        List<Task<?>> rejected =
-                workers.isShutdown() ? List.of(task) : queue.add(realm, "", 1, task);
-        if (rejected.isEmpty()) {
-            workers.execute(this::runNext);
-        }
-        return rejected;
-    }
-
-    private void runNext() {
-        Objects.requireNonNull(queue.poll()).run();
+        return workers.submit(realm, work);
     }
 
     /** Returns the number of passwords hashed or verified. */
@@ -188,14 +137,16 @@ public final class PasswordHashExecutor implements AutoCloseable {
         sink.counter(
                 "patchbay_password_hash_overloaded_total",
                 "Password hashing tasks rejected because the queue was full",
-                overloaded.sum());
+                workers.rejectedCount());
         sink.gauge(
-                "patchbay_password_hash_queue_size", "Queued password hashing tasks", queue.size());
+                "patchbay_password_hash_queue_size",
+                "Queued password hashing tasks",
+                workers.queueSize());
     }
 
     /** Rejects new tasks. Running and queued tasks still complete. */
     @Override
-    public synchronized void close() {
+    public void close() {
         workers.shutdown();
     }
 

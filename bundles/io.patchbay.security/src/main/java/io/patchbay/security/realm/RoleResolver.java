@@ -114,7 +114,8 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                 claimed == null
                         ? new Authentication(realm, "", "", roles, Authentication.NO_EXPIRY)
                         : new Authentication(
-                                realm, "", "", roles, claimed.expiresAt(), claimed.token());
+                                        realm, "", "", roles, claimed.expiresAt(), claimed.token())
+                                .withClient(claimed.client());
         if (requested.isEmpty()) {
             return new JoinDecision.Admitted(authenticated.withAuthentication(verified));
         }

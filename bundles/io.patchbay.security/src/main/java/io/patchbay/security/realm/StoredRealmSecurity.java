@@ -167,7 +167,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
             return true;
         }
         tokenSessions.track(verified);
-        return verified.token() == null || !records.isRevoked(verified.token());
+        return !isRevoked(verified);
+    }
+
+    boolean isRevoked(Authentication verified) {
+        return (verified.token() != null && records.isRevoked(verified.token()))
+                || verified.predecessors().keySet().stream().anyMatch(records::isRevoked);
     }
 
     public EffectiveRealmPolicy policy() {
@@ -323,12 +328,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (ExternalIds.isExternal(authenticated.authid())) {
             verified =
                     new Authentication(
-                            verified.realm(),
-                            account.get().id(authenticated.authid()),
-                            verified.credentials(),
-                            verified.roleLimit(),
-                            verified.expiresAt(),
-                            verified.token());
+                                    verified.realm(),
+                                    account.get().id(authenticated.authid()),
+                                    verified.credentials(),
+                                    verified.roleLimit(),
+                                    verified.expiresAt(),
+                                    verified.token())
+                            .withClient(verified.client());
         }
         return verified.credentials().equals(account.get().credentialsDigest())
                 ? roleResolver.resolveUser(account.get(), verified)
@@ -353,7 +359,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
                         granted, authorizer, realmAuthorizer, roleAuthorizers, this, identity);
     }
 
-    private List<String> activeRoles(EffectiveRealmPolicy policy, Identity identity) {
+    List<String> activeRoles(EffectiveRealmPolicy policy, Identity identity) {
         return identity.authprovider().equals(Identity.REALM_USER)
                 ? account(identity)
                         .map(account -> currentRoles(policy, identity, account))

@@ -122,10 +122,18 @@ public final class TokenSessionCloser {
             StoredRealmSecurity security,
             Predicate<TokenRecord> isChanged) {
         security.tokenSessions().hasRevocable.set(false);
+        Predicate<TokenRecord> isRemoved = isChanged.and(records::isRevoked);
         Predicate<Authentication> isRevoked =
                 verified -> {
                     TokenRecord token = verified.token();
-                    return token != null && isChanged.test(token) && records.isRevoked(token);
+                    // An expired record may be discarded, which is no revocation.
+                    return (token != null && isRemoved.test(token))
+                            || verified.predecessors().entrySet().stream()
+                                    .anyMatch(
+                                            old ->
+                                                    isRemoved.test(old.getKey())
+                                                            && clock.instant().getEpochSecond()
+                                                                    < old.getValue());
                 };
         revoked.add(close(current, security, isRevoked, "the ticket or token was revoked"));
     }

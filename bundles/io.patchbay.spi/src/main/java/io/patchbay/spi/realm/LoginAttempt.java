@@ -2,6 +2,7 @@ package io.patchbay.spi.realm;
 
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.Session;
 import io.patchbay.wamp.Dict;
 
 import org.osgi.annotation.versioning.ProviderType;
@@ -91,6 +92,23 @@ public interface LoginAttempt {
      *     must end
      */
     boolean confirmJoin(Identity admitted);
+
+    /**
+     * Like {@link #principal}, for the renewal of an open session. The principal verifies tokens on
+     * a bounded pool, and {@link #confirmJoin} announces no login.
+     */
+    CompletionStage<Principal> renewalPrincipal(String method, long session, Dict details);
+
+    /**
+     * Decides whether a session may continue with a new credential. The caller applies an admitted
+     * identity, which never has more rights than the current one, and then calls {@link
+     * #confirmJoin}.
+     *
+     * @param authenticated the identity that the method established from the new credential
+     * @param now the current time, in seconds since the epoch
+     * @return never a redirection. The message of a rejection is only for the log
+     */
+    JoinDecision authorizeRenewal(Session session, Identity authenticated, long now);
 
     /**
      * Returns the most likely reason why authentication with the method failed. It reveals whether
