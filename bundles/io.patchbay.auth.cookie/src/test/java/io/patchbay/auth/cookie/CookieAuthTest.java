@@ -67,4 +67,15 @@ class CookieAuthTest {
         assertThat(connectionWith(Map.of("bondy_ticket_a", "secret")).toString())
                 .doesNotContain("secret");
     }
+
+    @Test
+    void renewalVerifiesPresentedTicketInsteadOfCookie() {
+        var connection = connectionWith(Map.of("bondy_ticket_com.example.realm", "the ticket"));
+        var exchange = method.beginRenewal(new AuthRequest(REALM, 1, Dict.EMPTY, connection, JOE));
+        assertThat(exchange.start()).isCompletedWithValue(new AuthOutcome.Challenge(Dict.EMPTY));
+        assertThat(exchange.authenticate("another", Dict.EMPTY))
+                .isCompletedWithValue(new AuthOutcome.Rejected());
+        assertThat(exchange.authenticate("the ticket", Dict.EMPTY))
+                .isCompletedWithValue(new AuthOutcome.Accepted(JOE.identity("cookie")));
+    }
 }
