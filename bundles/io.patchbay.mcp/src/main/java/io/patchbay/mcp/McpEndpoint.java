@@ -73,7 +73,7 @@ final class McpEndpoint implements HttpRoute, AutoCloseable {
             McpMetrics metrics,
             String version) {
         this.settings = settings;
-        this.resource = new ProtectedResource(settings);
+        this.resource = new ProtectedResource(settings, sessions);
         this.ids = new SessionIds(settings);
         var offers = new Offers(settings, catalog);
         var registry = new SessionRegistry(settings, metrics);

@@ -6,6 +6,7 @@ import io.patchbay.api.auth.BearerTokens;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Dict;
 
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * The endpoint as an OAuth 2 resource server. Serves its metadata (RFC 9728), extracts bearer
  * tokens and creates challenges (RFC 6750). Thread-safe.
  */
-record ProtectedResource(McpSettings settings) implements HttpRoute {
+record ProtectedResource(McpSettings settings, LocalSessions sessions) implements HttpRoute {
     private static final String SCHEME = "Bearer ";
 
     /**
@@ -103,6 +104,17 @@ record ProtectedResource(McpSettings settings) implements HttpRoute {
                 audience instanceof List<?> list ? list : Collections.singletonList(audience);
         Optional<Dict> hello = BearerTokens.hello(claims);
         if (hello.isEmpty() || settings.audiences().stream().noneMatch(audiences::contains)) {
+            String reason =
+                    audience == null
+                            ? "the claim 'aud' is missing"
+                            : "the claim 'aud' does not name this MCP endpoint: " + audience;
+            sessions.reportFailedLogin(
+                    settings.realm(),
+                    "jwt",
+                    request.connection(),
+                    hello.isEmpty()
+                            ? "the token is not a JWT, or the claim 'iss' is missing"
+                            : reason);
             throw new HttpRejection(401, "expected a JWT whose audience is this endpoint");
         }
         return new Credentials(hello.get(), token, digest(token), request.connection());

@@ -31,12 +31,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A realm in which the signature of a token is the name of its user. It denies the URIs with the
  * component {@code secret}, and those below {@code user} that have another user's name.
  */
 final class FakeRealm implements LocalSessions {
+    final List<String> failedLogins = new CopyOnWriteArrayList<>();
     final List<FakeSession> sessions = new ArrayList<>();
     final List<FakeCall> calls = new ArrayList<>();
     final Map<Uri, Payload> retained = new HashMap<>();
@@ -100,6 +102,12 @@ final class FakeRealm implements LocalSessions {
                     throw new WampException(error, Payload.EMPTY);
                 },
                 loop);
+    }
+
+    @Override
+    public void reportFailedLogin(
+            Uri realm, String method, ConnectionInfo connection, String reason) {
+        failedLogins.add(reason);
     }
 
     @Override

@@ -54,6 +54,9 @@ class McpEndpointTest extends McpFixture {
     void checksAudience(String claims, int status) {
         assertThat(new Client(token("ann", claims)).send("POST", INITIALIZE).status())
                 .isEqualTo(status);
+        assertThat(realm.failedLogins)
+                .hasSize(status == 401 ? 1 : 0)
+                .allMatch(reason -> reason.contains("the claim"));
     }
 
     @ParameterizedTest

@@ -132,7 +132,7 @@ public abstract class AuthMethodContract {
 
         AuthOutcome outcome = outcome(exchange, respond(challenge(exchange)));
 
-        assertThat(outcome).isEqualTo(new AuthOutcome.Rejected());
+        assertThat(outcome).isInstanceOf(AuthOutcome.Rejected.class);
     }
 
     @Test
@@ -141,7 +141,7 @@ public abstract class AuthMethodContract {
 
         AuthOutcome outcome = outcome(exchange, respond(challenge(exchange)));
 
-        assertThat(outcome).isEqualTo(new AuthOutcome.Rejected());
+        assertThat(outcome).isInstanceOf(AuthOutcome.Rejected.class);
     }
 
     @Test
@@ -166,7 +166,7 @@ public abstract class AuthMethodContract {
             challenge(exchange);
 
             assertThat(outcome(exchange, new AuthResponse(signature, extra)))
-                    .isEqualTo(new AuthOutcome.Rejected());
+                    .isInstanceOf(AuthOutcome.Rejected.class);
         }
     }
 }

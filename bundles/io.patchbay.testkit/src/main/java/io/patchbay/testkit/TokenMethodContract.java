@@ -41,7 +41,7 @@ public abstract class TokenMethodContract extends AuthMethodContract {
             var exchange = begin(userWithoutCredentials().withToken(other, TOKEN));
 
             assertThat(outcome(exchange, respond(challenge(exchange))))
-                    .isEqualTo(new AuthOutcome.Rejected());
+                    .isInstanceOf(AuthOutcome.Rejected.class);
         }
     }
 }

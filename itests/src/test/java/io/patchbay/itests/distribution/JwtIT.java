@@ -184,6 +184,19 @@ class JwtIT {
     }
 
     @Test
+    void tellsOnlyOperatorsWhichClaimWasRefused() throws Exception {
+        String token = token(discoveredKey, "https://untrusted\n");
+
+        assertThat(authenticate(router.port("rawsocket-default"), token).toString())
+                .contains("authentication failed")
+                .doesNotContain("untrusted");
+
+        router.awaitLog("Login failed", "'iss'", "https://untrusted?");
+        assertThat(Cli.of(router.base()).run("failures -r com.acme"))
+                .contains("https://untrusted?");
+    }
+
+    @Test
     void discoversJwksUrl() throws Exception {
         int port = router.port("rawsocket-default");
         String token = token(discoveredKey, baseUrl(discovered));

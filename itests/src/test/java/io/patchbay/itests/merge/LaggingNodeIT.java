@@ -260,8 +260,7 @@ class LaggingNodeIT {
     }
 
     private static Grant oauthGrant(SimulatedNode node) {
-        Identity alice =
-                node.authority.admit(REALM, Identity.ofUser("alice", "trust")).orElseThrow();
+        Identity alice = node.authority.admit(REALM, Identity.ofUser("alice", "trust"));
         return new Grant(alice, "app", "", true);
     }
 

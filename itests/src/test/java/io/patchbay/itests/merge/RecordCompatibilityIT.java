@@ -102,8 +102,7 @@ class RecordCompatibilityIT {
     }
 
     private static Map<String, String> issueTokens(SimulatedNode node) {
-        Identity alice =
-                node.authority.admit(REALM, Identity.ofUser("alice", "trust")).orElseThrow();
+        Identity alice = node.authority.admit(REALM, Identity.ofUser("alice", "trust"));
         var grant = new Grant(alice, "app", "", true);
         TokenResponse revoked = node.await(node.tokens.grant(REALM, grant)).orElseThrow();
         node.await(node.tokens.revokeAll(REALM, "app", "alice", REALM));

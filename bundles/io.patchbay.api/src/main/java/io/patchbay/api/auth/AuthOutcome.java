@@ -39,6 +39,17 @@ public sealed interface AuthOutcome {
     /** The client must respond to a CHALLENGE with this {@code Extra} dictionary. */
     record Challenge(Dict extra) implements AuthOutcome {}
 
-    /** Authentication failed. The reason is not disclosed to the client. */
-    record Rejected() implements AuthOutcome {}
+    /**
+     * Authentication failed.
+     *
+     * @param reason the cause for the log and {@code patchbay failures}, which shorten and sanitize
+     *     it; empty to let the router infer one. It is not sent to the client, and must not contain
+     *     secrets
+     */
+    record Rejected(String reason) implements AuthOutcome {
+        /** Creates a rejection whose cause the router infers. */
+        public Rejected() {
+            this("");
+        }
+    }
 }

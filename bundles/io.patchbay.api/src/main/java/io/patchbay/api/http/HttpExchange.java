@@ -103,8 +103,8 @@ public interface HttpExchange {
     void onAbort(Runnable task);
 
     /**
-     * Returns whether a bundle is being deployed, or was when the request arrived. A route then
-     * responds with 503 instead of 404 to a path that it does not know.
+     * Returns whether a bundle is being deployed, or was when the request arrived, or the node is
+     * shutting down. A route then responds with 503 instead of 404 to a path that it does not know.
      */
     default boolean isDuringDeployment() {
         return false;

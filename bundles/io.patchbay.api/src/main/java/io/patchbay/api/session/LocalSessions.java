@@ -82,6 +82,16 @@ public interface LocalSessions {
     }
 
     /**
+     * Reports credentials that the caller has refused without a {@link #join} to the log and to
+     * {@code patchbay failures}. Does not block.
+     *
+     * @param reason may quote the client, because it is shortened and sanitized; must not contain
+     *     secrets
+     */
+    default void reportFailedLogin(
+            Uri realm, String method, ConnectionInfo connection, String reason) {}
+
+    /**
      * Returns whether this node serves the clients of a realm. It does not while it starts or
      * stops, nor while it is isolated from its cluster or catching up, because it may have missed a
      * revocation. {@link #join} checks this itself; code that issues credentials without a session

@@ -13,7 +13,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,22 +46,30 @@ public final class JwtAuth implements AuthMethod {
     }
 
     private CompletionStage<AuthOutcome> verify(AuthRequest request, String token) {
-        return findIssuer(request, token)
-                .map(issuer -> issuer.verify(token))
-                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
-                .thenApply(subject -> subject.filter(found -> found.matchesAuthid(request)))
-                .thenApply(subject -> subject.map(found -> found.identity(request.realm())))
-                .thenApply(AuthOutcome::of);
-    }
-
-    /** Finds the trusted issuer named by the token's unverified {@code iss} claim. */
-    private Optional<JwtIssuer> findIssuer(AuthRequest request, String token) {
         List<JwtIssuer> trusted =
                 issuers.stream().filter(issuer -> issuer.isTrustedBy(request.realm())).toList();
-        if (trusted.isEmpty() || token.length() > MAX_TOKEN_LENGTH) {
-            return Optional.empty();
+        if (trusted.isEmpty()) {
+            return reject("the realm trusts no issuer");
+        }
+        if (token.length() > MAX_TOKEN_LENGTH) {
+            return reject("the token is longer than " + MAX_TOKEN_LENGTH + " characters");
         }
         String name = JwtSubjectResolver.unverifiedIssuer(token).orElse(null);
-        return trusted.stream().filter(issuer -> name != null && issuer.isNamed(name)).findFirst();
+        if (name == null) {
+            return reject("the token is not a signed JWT, or the claim 'iss' is missing");
+        }
+        return trusted.stream()
+                .filter(issuer -> issuer.isNamed(name))
+                .findFirst()
+                .map(issuer -> issuer.verify(request, token))
+                .orElseGet(
+                        () ->
+                                reject(
+                                        "the claim 'iss' names no issuer that the realm trusts: "
+                                                + name));
+    }
+
+    private static CompletionStage<AuthOutcome> reject(String reason) {
+        return CompletableFuture.completedStage(new AuthOutcome.Rejected(reason));
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.auth.jwt;
 
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.jwt.IssuerClient;
@@ -99,12 +101,12 @@ public final class JwtIssuer {
     }
 
     /**
-     * Verifies a token and returns its subject, or empty if the token is invalid. Fails with {@link
-     * WampException} if the keys cannot be fetched or the queue is full.
+     * Verifies a token for a login. Fails with {@link WampException} if the keys cannot be fetched
+     * or the queue is full.
      */
-    CompletionStage<Optional<JwtSubject>> verify(String token) {
+    CompletionStage<AuthOutcome> verify(AuthRequest request, String token) {
         try {
-            return CompletableFuture.supplyAsync(() -> resolver().resolve(token), worker);
+            return CompletableFuture.supplyAsync(() -> resolver().resolve(request, token), worker);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedStage(
                     new WampException(WampError.UNAVAILABLE, Payload.EMPTY));

@@ -4,6 +4,8 @@ import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.jwt.ClaimMapping;
 import io.patchbay.support.jwt.IssuerClient;
@@ -53,20 +55,20 @@ final class JwtSubjectResolver {
     }
 
     /**
-     * Verifies a token and returns its subject, or empty if the token is invalid.
+     * Verifies a token and accepts its subject, or rejects it with a reason.
      *
      * @throws WampException if the keys cannot be fetched
      */
-    Optional<JwtSubject> resolve(String token) {
+    AuthOutcome resolve(AuthRequest request, String token) {
         try {
             JWTClaimsSet claims = verifier.verify(token);
-            ClaimMapping.User user =
-                    mapping.user(claims.getClaims())
-                            .orElseThrow(
-                                    () ->
-                                            new BadJOSEException(
-                                                    "The subject is invalid or has no accepted role"));
-            return Optional.of(new JwtSubject(user, sessionEnd(claims), client(claims)));
+            var subject =
+                    new JwtSubject(
+                            mapping.user(claims.getClaims()), sessionEnd(claims), client(claims));
+            return subject.matchesAuthid(request)
+                    ? new AuthOutcome.Accepted(subject.identity(request.realm()))
+                    : new AuthOutcome.Rejected(
+                            "the authid differs from the claim '" + mapping.subjectClaim() + "'");
         } catch (IssuerException e) {
             if (LOG_THROTTLE.tryAcquire(settings.issuer(), System.nanoTime())) {
                 LOG.warn(
@@ -76,8 +78,7 @@ final class JwtSubjectResolver {
             }
             throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
         } catch (BadJOSEException e) {
-            LOG.debug("Rejected a JWT from issuer {}: {}", settings.issuer(), e.getMessage());
-            return Optional.empty();
+            return new AuthOutcome.Rejected(String.valueOf(e.getMessage()));
         }
     }
 

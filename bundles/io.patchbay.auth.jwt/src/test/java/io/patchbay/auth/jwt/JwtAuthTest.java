@@ -173,7 +173,7 @@ class JwtAuthTest {
     }
 
     private void assertRejected(String token) {
-        assertThat(outcome(token)).isEqualTo(new AuthOutcome.Rejected());
+        assertThat(outcome(token)).isInstanceOf(AuthOutcome.Rejected.class);
     }
 
     @Test
@@ -210,7 +210,38 @@ class JwtAuthTest {
         addIssuer();
 
         assertThat(outcome(signed(claims()), "realm3", Dict.of("authid", "joe")))
-                .isEqualTo(new AuthOutcome.Rejected());
+                .isInstanceOf(AuthOutcome.Rejected.class);
+    }
+
+    @Test
+    void namesClaimThatCausedRejection() {
+        addIssuer("roles.claim", "roles", "roles.map", "a=ops");
+
+        Map.of(
+                        "'roles' is missing",
+                        claims(),
+                        "'roles' is empty",
+                        claims().claim("roles", List.of()),
+                        "'roles' has only unmapped values: [b, c]",
+                        claims().claim("roles", "b c"),
+                        "'sub' is missing",
+                        claims().claim("roles", "a").subject(null),
+                        "differs from the claim 'sub'",
+                        claims().claim("roles", "a").subject("kim"),
+                        "'iss' is missing",
+                        claims().issuer(null),
+                        "trusts: https://other",
+                        claims().issuer("https://other"),
+                        "aud",
+                        claims().audience("account"),
+                        "exp claim",
+                        claims().expirationTime(null))
+                .forEach(
+                        (reason, claims) ->
+                                assertThat(
+                                                ((AuthOutcome.Rejected) outcome(signed(claims)))
+                                                        .reason())
+                                        .contains(reason));
     }
 
     @Test

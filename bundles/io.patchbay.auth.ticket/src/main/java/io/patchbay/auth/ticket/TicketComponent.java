@@ -2,7 +2,6 @@ package io.patchbay.auth.ticket;
 
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
-import io.patchbay.api.session.WampException;
 import io.patchbay.spi.token.FederatedLogins;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.support.reload.LiveSettings;
@@ -19,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Issues tickets through the {@code bondy.ticket.*} procedures and after federated logins. */
@@ -62,21 +60,13 @@ public final class TicketComponent implements ManagementProcedures, FederatedLog
     }
 
     @Override
-    public CompletionStage<Optional<String>> login(Uri realm, Login login, String previousTicket) {
+    public CompletionStage<String> login(Uri realm, Login login, String previousTicket) {
         // The previous ticket only lets one logout end both, so the login does not depend on it.
         return new TicketVerifier(tickets.authority())
                 .awaitStored(previousTicket)
                 .exceptionally(unavailable -> Optional.empty())
-                .thenCompose(previous -> issue(realm, login, previousTicket));
-    }
-
-    private CompletionStage<Optional<String>> issue(Uri realm, Login login, String previousTicket) {
-        try {
-            return tickets.issueFederated(realm, login, previousTicket)
-                    .thenApply(ticket -> Optional.of(ticket.token()));
-        } catch (WampException notAdmitted) {
-            return CompletableFuture.completedStage(Optional.empty());
-        }
+                .thenCompose(previous -> tickets.issueFederated(realm, login, previousTicket))
+                .thenApply(ticket -> ticket.token());
     }
 
     @Override

@@ -177,8 +177,7 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
                                 login.roles(),
                                 FEDERATED_AUTHMETHOD,
                                 FEDERATED_AUTHMETHOD);
-        Identity user =
-                authority.admit(realm, claimed).orElseThrow(() -> notAuthenticated(claimed));
+        Identity user = authority.admit(realm, claimed);
         String device = UUID.randomUUID().toString();
         String browserId =
                 new TicketVerifier(authority)

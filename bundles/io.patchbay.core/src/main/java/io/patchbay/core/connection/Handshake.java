@@ -377,6 +377,12 @@ public final class Handshake {
                 challengeNanos = client.loop().nanoTime();
                 client.challenge(new Message.Challenge(offeredName, challenge.extra()));
             }
+            case AuthOutcome.Rejected rejected when !rejected.reason().isEmpty() -> {
+                reportFailure(rejected.reason());
+                client.abort(
+                        WampError.AUTHENTICATION_FAILED,
+                        JoinDecision.AUTHENTICATION_FAILED.message());
+            }
             case AuthOutcome.Rejected rejected -> reject(JoinDecision.AUTHENTICATION_FAILED);
         }
     }

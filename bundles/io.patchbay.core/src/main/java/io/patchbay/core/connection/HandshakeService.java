@@ -153,4 +153,8 @@ public final class HandshakeService {
         }
         return Dict.of(details);
     }
+
+    public SecurityEventLog securityLog() {
+        return securityLog;
+    }
 }

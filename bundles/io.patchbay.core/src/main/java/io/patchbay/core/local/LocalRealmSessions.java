@@ -85,6 +85,13 @@ public final class LocalRealmSessions implements LocalSessions {
     }
 
     @Override
+    public void reportFailedLogin(
+            Uri realm, String method, ConnectionInfo connection, String reason) {
+        Uri existing = realms.find(realm).isPresent() ? realm : null;
+        handshakeService.securityLog().loginFailed(existing, null, method, connection, reason);
+    }
+
+    @Override
     public boolean isServing(Uri realm) {
         return !host.isDraining()
                 && realms.areLoaded()

@@ -1,15 +1,21 @@
 package io.patchbay.identity.oidcclient;
 
+import com.nimbusds.jwt.proc.BadJWTException;
+
+import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.WampException;
 import io.patchbay.spi.token.FederatedLogins;
 import io.patchbay.spi.token.FederatedLogins.Login;
 import io.patchbay.spi.token.FederatedLogins.ProviderSession;
 import io.patchbay.support.jwt.ClaimMapping;
 import io.patchbay.support.jwt.IssuerException;
 import io.patchbay.support.jwt.OidcProvider;
+import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +24,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /**
  * The login, callback and logout endpoints of a realm. They keep no state on the node, and read the
@@ -30,6 +37,7 @@ import java.util.Optional;
  */
 record BrowserFlow(Uri realm, String defaultProvider, FederatedLogins logins, OidcClients clients) {
     private static final String PATH_PREFIX = "/oidc/";
+    private static final SecurityEventLog SECURITY_LOG = new SecurityEventLog();
 
     /** A longer target would not fit into the cookie of a pending login. */
     private static final int MAX_TARGET_LENGTH = 2048;
@@ -62,11 +70,31 @@ record BrowserFlow(Uri realm, String defaultProvider, FederatedLogins logins, Oi
                                                 "The login state is missing, invalid or expired"));
         OidcClient client = client(pending.provider());
         OidcProvider provider = client.provider();
-        OidcClient.Assertion assertion =
-                client.completeLogin(pending, callbackUri(request, provider), request.query());
-        ClaimMapping.User user =
-                provider.claims().user(assertion.claims()).orElseThrow(BrowserFlow::noAccount);
+        String ticket;
+        String authid = null;
+        try {
+            OidcClient.Assertion assertion =
+                    client.completeLogin(pending, callbackUri(request, provider), request.query());
+            authid =
+                    ExternalIds.of(provider.issuer(), String.valueOf(assertion.claims().get("sub")))
+                            .orElse(null);
+            ticket = issueTicket(provider, assertion, cookies.latestTicket());
+        } catch (OidcLoginException e) {
+            SECURITY_LOG.loginFailed(realm, authid, "oidc", request.connection(), e.reason());
+            return e.page();
+        }
+        HttpResponse response = redirect(localPath(pending.target(), request).orElse("/"));
+        return cookies.setTicket(cookies.removePending(response, pending), provider, ticket);
+    }
 
+    private String issueTicket(
+            OidcProvider provider, OidcClient.Assertion assertion, String previousTicket) {
+        ClaimMapping.User user;
+        try {
+            user = provider.claims().user(assertion.claims());
+        } catch (BadJWTException e) {
+            throw noAccount(e.getMessage());
+        }
         String hint =
                 assertion.idToken().length() <= MAX_ID_TOKEN_HINT_LENGTH ? assertion.idToken() : "";
         var login =
@@ -75,13 +103,20 @@ record BrowserFlow(Uri realm, String defaultProvider, FederatedLogins logins, Oi
                         user.roles(),
                         provider.loginLifetimeS(),
                         new ProviderSession(provider.name(), hint));
-        String ticket =
-                logins.login(realm, login, cookies.latestTicket())
-                        .toCompletableFuture()
-                        .join()
-                        .orElseThrow(BrowserFlow::noAccount);
-        HttpResponse response = redirect(localPath(pending.target(), request).orElse("/"));
-        return cookies.setTicket(cookies.removePending(response, pending), provider, ticket);
+        try {
+            return logins.login(realm, login, previousTicket).toCompletableFuture().join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof WampException refusal
+                    && refusal.error().equals(WampError.AUTHENTICATION_FAILED)) {
+                throw noAccount(
+                        user.roles().isEmpty()
+                                ? provider.claims().explainMissingRoles(assertion.claims())
+                                        + ", and "
+                                        + refusal.text()
+                                : refusal.text());
+            }
+            throw e;
+        }
     }
 
     private static boolean isCallbackOf(PendingLogin login, HttpRequest request) {
@@ -89,8 +124,8 @@ record BrowserFlow(Uri realm, String defaultProvider, FederatedLogins logins, Oi
                 && request.path().endsWith(callbackPath(login.provider()));
     }
 
-    private static OidcLoginException noAccount() {
-        return new OidcLoginException(403, "You have no account or role in this realm");
+    private static OidcLoginException noAccount(@Nullable String reason) {
+        return new OidcLoginException(403, "You have no account or role in this realm", reason);
     }
 
     /**

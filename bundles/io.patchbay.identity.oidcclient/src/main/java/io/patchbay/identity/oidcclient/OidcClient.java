@@ -68,13 +68,14 @@ final class OidcClient implements AutoCloseable {
     private static final Duration JWKS_RATE_LIMIT_INTERVAL = Duration.ofSeconds(30);
     private static final int CLOCK_SKEW_S = 30;
 
-    /** A verified ID token, and its claims together with those of the UserInfo endpoint. */
+    /** A verified ID token, and its claims together with those that supply the roles. */
     record Assertion(String idToken, Map<String, Object> claims) {}
 
     private final OidcProvider provider;
     private final ClientID clientId;
     private final IssuerClient issuer;
     private final JwtVerifier verifier;
+    private final JwtVerifier accessTokenVerifier;
 
     /** Creates a client that owns the connection. */
     OidcClient(OidcProvider provider, OutboundClient http) {
@@ -94,6 +95,8 @@ final class OidcClient implements AutoCloseable {
         this.verifier =
                 new JwtVerifier(
                         issuer, JwtVerifier.ALGORITHMS, Set.of(provider.clientId()), CLOCK_SKEW_S);
+        this.accessTokenVerifier =
+                new JwtVerifier(issuer, JwtVerifier.ALGORITHMS, null, CLOCK_SKEW_S);
     }
 
     OidcProvider provider() {
@@ -124,12 +127,14 @@ final class OidcClient implements AutoCloseable {
             OIDCTokens tokens = redeem(grant);
             String idToken = Objects.requireNonNullElse(tokens.getIDTokenString(), "");
             Map<String, Object> claims = verify(idToken, login.nonce());
-            boolean needsUserInfo =
-                    !provider.claims().hasRoleClaim(claims)
-                            && issuer.metadata().has("userinfo_endpoint");
-            return new Assertion(
-                    idToken,
-                    needsUserInfo ? withUserInfo(claims, tokens.getAccessToken()) : claims);
+            if (!provider.claims().hasRoleClaim(claims)
+                    && issuer.metadata().has("userinfo_endpoint")) {
+                claims = withUserInfo(claims, tokens.getAccessToken());
+            }
+            if (!provider.claims().hasRoleClaim(claims) && provider.readsAccessToken()) {
+                claims = withAccessTokenRoles(claims, tokens.getAccessToken());
+            }
+            return new Assertion(idToken, claims);
         } catch (ParseException e) {
             // The message of the parser may quote tokens.
             throw new IssuerException("the token or UserInfo response is malformed");
@@ -174,7 +179,8 @@ final class OidcClient implements AutoCloseable {
                                 + " and the error "
                                 + error.getCode());
         throw error.getHTTPStatusCode() == HTTPResponse.SC_BAD_REQUEST
-                ? new OidcLoginException(403, "The identity provider rejected the login", failure)
+                ? new OidcLoginException(
+                        403, "The identity provider rejected the login", failure.getMessage())
                 : failure;
     }
 
@@ -203,7 +209,9 @@ final class OidcClient implements AutoCloseable {
             return claims.getClaims();
         } catch (BadJOSEException e) {
             throw new OidcLoginException(
-                    502, "The identity provider returned an invalid ID token", e);
+                    502,
+                    "The identity provider returned an invalid ID token",
+                    "invalid ID token: " + e.getMessage());
         }
     }
 
@@ -221,6 +229,23 @@ final class OidcClient implements AutoCloseable {
         var merged = new HashMap<String, Object>(user.toJSONObject());
         merged.putAll(claims);
         return merged;
+    }
+
+    /**
+     * By default, Keycloak puts roles only into the access token. Its audience is a resource
+     * server, so the token must instead name this client and the ID token's subject.
+     */
+    private Map<String, Object> withAccessTokenRoles(
+            Map<String, Object> claims, AccessToken token) {
+        try {
+            Map<String, Object> access = accessTokenVerifier.verify(token.getValue()).getClaims();
+            boolean isOfLogin =
+                    provider.clientId().equals(access.getOrDefault("azp", access.get("client_id")))
+                            && Objects.equals(access.get("sub"), claims.get("sub"));
+            return isOfLogin ? provider.claims().withRoleClaim(claims, access) : claims;
+        } catch (BadJOSEException opaque) {
+            return claims;
+        }
     }
 
     /**

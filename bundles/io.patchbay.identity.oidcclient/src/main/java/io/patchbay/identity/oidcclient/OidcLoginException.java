@@ -21,25 +21,29 @@ final class OidcLoginException extends RuntimeException {
 
     private final int status;
 
+    /** The cause for operators, which the browser does not see. */
+    private final @Nullable String detail;
+
     OidcLoginException(int status, String message) {
         this(status, message, null);
     }
 
-    OidcLoginException(int status, String message, @Nullable Throwable cause) {
-        super(message, cause, false, false);
+    OidcLoginException(int status, String message, @Nullable String detail) {
+        super(message, null, false, false);
         this.status = status;
+        this.detail = detail;
+    }
+
+    String reason() {
+        return detail == null ? String.valueOf(getMessage()) : detail;
     }
 
     /** Logs a failure and converts it to an error page. */
     static HttpResponse toResponse(Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
         if (cause instanceof OidcLoginException error) {
-            Throwable detail = error.getCause();
-            log(
-                    Level.INFO,
-                    String.valueOf(error.getMessage()),
-                    detail == null ? null : detail.getMessage());
-            return page(error.status, String.valueOf(error.getMessage()));
+            log(Level.INFO, String.valueOf(error.getMessage()), error.detail);
+            return error.page();
         }
         if (cause instanceof IssuerException error) {
             log(Level.INFO, "The request to the identity provider failed", error.getMessage());
@@ -68,6 +72,10 @@ final class OidcLoginException extends RuntimeException {
                             "OpenID Connect login failed: {}",
                             detail == null ? reason : reason + ": " + detail);
         }
+    }
+
+    HttpResponse page() {
+        return page(status, String.valueOf(getMessage()));
     }
 
     private static HttpResponse page(int status, String text) {

@@ -27,6 +27,7 @@ import io.patchbay.api.outbound.Outbound;
 import io.patchbay.json.Json;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.spi.token.FederatedLogins;
+import io.patchbay.support.log.ClientFailure;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Uri;
 
@@ -73,6 +74,7 @@ class OidcLoginEndpointsTest {
     private HttpServer server;
     private String issuer;
     private ECKey key;
+    private String accessToken = "a";
     private boolean hasSecondProvider;
 
     @BeforeEach
@@ -165,7 +167,13 @@ class OidcLoginEndpointsTest {
         token.sign(new ECDSASigner(key));
         documents.put(
                 "/token",
-                Map.of("id_token", token.serialize(), "access_token", "a", "token_type", "Bearer"));
+                Map.of(
+                        "id_token",
+                        token.serialize(),
+                        "access_token",
+                        accessToken,
+                        "token_type",
+                        "Bearer"));
         return token.serialize();
     }
 
@@ -280,6 +288,49 @@ class OidcLoginEndpointsTest {
         assertThat(requests).doesNotContain("/token");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "none, 303",
+        "azp, 403",
+        "sub, 403",
+        "iss, 403",
+        "signature, 403",
+        "role_claim, 403"
+    })
+    void readsNamedRoleClaimFromAccessTokenOfSameLogin(String fault, int status) throws Exception {
+        roleMapping.put("clerk", "clerks");
+        settings.put("role_claim", "roles");
+        settings.remove(fault);
+        var access = new HashMap<>(claims);
+        access.putAll(Map.of("aud", "account", "azp", "app", "roles", List.of("clerk")));
+        access.replace(fault, "other");
+        var token =
+                new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload(Json.write(access)));
+        token.sign(
+                new ECDSASigner(
+                        fault.equals("signature")
+                                ? new ECKeyGenerator(Curve.P_256).generate()
+                                : key));
+        accessToken = token.serialize();
+
+        assertThat(callback()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"name, is missing", "roles, unmapped values: [other]", "azp, azp claim"})
+    void reportsClaimThatCausedRejection(String claim, String reason) throws Exception {
+        roleMapping.put("clerk", "clerks");
+        settings.put("role_claim", "roles");
+        claims.put(claim, "other");
+        var reasons = new CopyOnWriteArrayList<String>();
+        var listener = ClientFailure.listen(failure -> reasons.add(failure.fields().get("reason")));
+        try (listener) {
+            callback();
+        }
+
+        assertThat(reasons).singleElement().asString().contains(reason);
+    }
+
     @Test
     void respondsWith503WhileProviderIsDown() {
         server.stop(0);
@@ -377,8 +428,7 @@ class OidcLoginEndpointsTest {
         HttpHandler failing =
                 OidcLoginEndpoints.handler(
                         request -> {
-                            throw new OidcLoginException(
-                                    502, "Test failure", new IllegalStateException("cause"));
+                            throw new OidcLoginException(502, "Test failure", "cause");
                         });
         try {
             for (int i = 0; i < 100; i++) {
@@ -421,9 +471,9 @@ class OidcLoginEndpointsTest {
         }
 
         @Override
-        public CompletionStage<Optional<String>> login(Uri realm, Login user, String previous) {
+        public CompletionStage<String> login(Uri realm, Login user, String previous) {
             logins.add(user);
-            return CompletableFuture.completedStage(Optional.of("ticket"));
+            return CompletableFuture.completedStage("ticket");
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.CredentialType;
-import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Authentication;
@@ -350,18 +349,11 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (decision instanceof JoinDecision.Admitted admitted) {
             recordSuccess(admitted.identity());
         } else if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
-            joinFailure = isDeniedBySource ? NO_SOURCE : missingLink(identity).orElse(null);
+            joinFailure =
+                    isDeniedBySource ? NO_SOURCE : security.explainRejection(identity).orElse(null);
             recordFailure(authenticated.authmethod());
         }
         return decision;
-    }
-
-    /** Names the external ID that an administrator would have to link, if that is what failed. */
-    private Optional<String> missingLink(Identity identity) {
-        String id = identity.authid();
-        return ExternalIds.isExternal(id) && security.account(id).isEmpty()
-                ? Optional.of("no user has the alias " + id)
-                : Optional.empty();
     }
 
     /** Gives a client of the method {@code anonymous} the role that its source names, if any. */

@@ -18,6 +18,7 @@ import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.spi.token.TokenBinding;
+import io.patchbay.support.log.LogFields;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -292,6 +293,23 @@ public final class StoredRealmSecurity implements RealmSecurity {
         return RoleResolver.withoutForeignGroups(currentPolicy, authenticated)
                 .map(identity -> decideJoin(identity, details))
                 .orElse(JoinDecision.AUTHENTICATION_FAILED);
+    }
+
+    /** Tells an operator why {@link #authorizeJoin} has rejected an external identity, if known. */
+    public Optional<String> explainRejection(Identity identity) {
+        String id = identity.authid();
+        if (!ExternalIds.isExternal(id)) {
+            return Optional.empty();
+        }
+        if (RoleResolver.withoutForeignGroups(currentPolicy, identity).isEmpty()) {
+            return Optional.of(
+                    "none of the claimed roles is a group of the realm: "
+                            + LogFields.list(identity.activeRoles()));
+        }
+        Optional<Account> linked = account(id);
+        return linked.isEmpty()
+                ? Optional.of("no user has the alias " + id)
+                : linked.filter(user -> !user.isEnabled()).map(user -> "the user is disabled");
     }
 
     private JoinDecision decideJoin(Identity authenticated, Dict details) {

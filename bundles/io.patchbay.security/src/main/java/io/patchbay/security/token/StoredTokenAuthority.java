@@ -27,6 +27,7 @@ import io.patchbay.spi.token.TokenKey;
 import io.patchbay.spi.token.TokenRecords;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import java.time.Duration;
 import java.time.InstantSource;
@@ -205,15 +206,21 @@ public class StoredTokenAuthority implements TokenAuthority {
     }
 
     @Override
-    public Optional<Identity> admit(Uri realm, Identity claimed) {
+    public Identity admit(Uri realm, Identity claimed) {
         JoinDecision decision =
                 directory
                         .find(realm)
                         .map(security -> security.authorizeJoin(claimed, Dict.EMPTY))
                         .orElse(JoinDecision.AUTHENTICATION_FAILED);
-        return decision instanceof JoinDecision.Admitted admitted
-                ? Optional.of(admitted.identity())
-                : Optional.empty();
+        if (decision instanceof JoinDecision.Admitted admitted) {
+            return admitted.identity();
+        }
+        throw ManagementError.exception(
+                WampError.AUTHENTICATION_FAILED,
+                directory
+                        .find(realm)
+                        .flatMap(security -> security.explainRejection(claimed))
+                        .orElse("the realm does not admit the user"));
     }
 
     @Override

@@ -487,6 +487,17 @@ class RealmLoginAttemptTest {
     }
 
     @Test
+    void namesClaimedRolesThatAreNotGroups() {
+        LoginAttempt login = login("com.far", null, "10.0.0.1");
+
+        login.authorizeJoin(
+                Identity.ofExternal("https://idp#Ann", List.of("x", "y"), "jwt", "jwt"),
+                Dict.EMPTY);
+
+        assertThat(login.failureReason("jwt")).endsWith("is a group of the realm: [x, y]");
+    }
+
+    @Test
     void namesExternalIdThatIsNotLinked() {
         LoginAttempt login = login("com.far", null, "10.0.0.1");
 

@@ -45,9 +45,10 @@ public interface FederatedLogins {
      * authentication method. The ticket must be kept secret. Its size does not depend on the roles.
      *
      * @param previousTicket the untrusted ticket that the browser had before; may be empty
-     * @return the ticket; empty if the realm does not admit the user
+     * @return the ticket. Fails like {@link TokenAuthority#admit} if the realm does not admit the
+     *     user
      */
-    CompletionStage<Optional<String>> login(Uri realm, Login login, String previousTicket);
+    CompletionStage<String> login(Uri realm, Login login, String previousTicket);
 
     /**
      * Revokes an untrusted ticket, which may have expired, and the earlier ones of its browser.

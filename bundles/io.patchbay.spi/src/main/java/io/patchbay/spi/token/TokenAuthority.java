@@ -85,8 +85,13 @@ public interface TokenAuthority {
     /** Returns the account that authenticated; empty if it was disabled, deleted or replaced. */
     Optional<TokenAccount> account(Uri realm, Identity user);
 
-    /** Returns the identity of a session for a user, or empty if the realm would not admit it. */
-    Optional<Identity> admit(Uri realm, Identity claimed);
+    /**
+     * Returns the identity of a session for a user.
+     *
+     * @throws io.patchbay.api.session.WampException with {@code wamp.error.authentication_failed}
+     *     if the realm would not admit it. The text is meant for operators only
+     */
+    Identity admit(Uri realm, Identity claimed);
 
     /**
      * Returns the binding for a token that a session requests; empty if its login is obsolete.

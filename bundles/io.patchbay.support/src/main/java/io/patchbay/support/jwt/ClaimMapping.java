@@ -1,15 +1,18 @@
 package io.patchbay.support.jwt;
 
+import com.nimbusds.jwt.proc.BadJWTException;
+
 import io.patchbay.api.auth.ExternalIds;
+import io.patchbay.support.log.LogFields;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Maps the verified claims of a JWT or an OpenID login to a user. Immutable.
@@ -46,8 +49,13 @@ public record ClaimMapping(
      */
     public record User(String subject, String authid, List<String> roles) {}
 
-    /** Returns the user; empty if the subject is invalid, or roles are expected and it has none. */
-    public Optional<User> user(Map<String, Object> claims) {
+    /**
+     * Returns the user.
+     *
+     * @throws BadJWTException if the subject is invalid, or roles are expected and it has none. The
+     *     message names the claim and its unmapped values, and is meant for operators only
+     */
+    public User user(Map<String, Object> claims) throws BadJWTException {
         Object roleClaim = roleClaim(claims);
         List<String> roles =
                 values(roleClaim).stream()
@@ -57,10 +65,45 @@ public record ClaimMapping(
                         .distinct()
                         .toList();
         if (roles.isEmpty() && (roleClaim != null || requiresRoles())) {
-            return Optional.empty();
+            throw new BadJWTException(explainMissingRoles(claims));
         }
         String subject = claims.get(subjectClaim) instanceof String text ? text : "";
-        return ExternalIds.of(issuer, subject).map(authid -> new User(subject, authid, roles));
+        return ExternalIds.of(issuer, subject)
+                .map(authid -> new User(subject, authid, roles))
+                .orElseThrow(
+                        () ->
+                                new BadJWTException(
+                                        "the claim '"
+                                                + subjectClaim
+                                                + (claims.get(subjectClaim) == null
+                                                        ? "' is missing"
+                                                        : "' is not a valid subject")));
+    }
+
+    /** Describes for an operator why the claims yield no role. */
+    public String explainMissingRoles(Map<String, Object> claims) {
+        for (String name : roleClaims) {
+            Object claim = claimAt(claims, name);
+            if (claim != null) {
+                List<String> values = values(claim);
+                return values.isEmpty()
+                        ? "the claim '" + name + "' is empty or not a list of roles"
+                        : "the claim '%s' has only unmapped values: %s"
+                                .formatted(name, LogFields.list(values));
+            }
+        }
+        return "the claim '" + String.join("' or '", roleClaims) + "' is missing";
+    }
+
+    /** Returns the claims together with the first of the role claims, if another token has it. */
+    public Map<String, Object> withRoleClaim(
+            Map<String, Object> claims, Map<String, Object> other) {
+        var merged = new HashMap<>(claims);
+        Object roles = claimAt(other, roleClaims.getFirst());
+        if (roles != null) {
+            merged.put(roleClaims.getFirst(), roles);
+        }
+        return merged;
     }
 
     /** Returns whether one of the role claims is present. */

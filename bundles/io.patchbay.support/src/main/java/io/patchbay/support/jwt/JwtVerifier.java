@@ -14,6 +14,8 @@ import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 
+import org.jspecify.annotations.Nullable;
+
 import java.text.ParseException;
 import java.util.Collection;
 import java.util.HashSet;
@@ -39,13 +41,14 @@ public final class JwtVerifier {
      * Creates a verifier.
      *
      * @param algorithms a subset of {@link #ALGORITHMS}
-     * @param audiences the accepted audiences; a token must name at least one
+     * @param audiences the accepted audiences; a token must name at least one. If {@code null}, the
+     *     caller must check for whom the token was issued
      * @param clockSkewS the tolerance for {@code exp} and {@code nbf}, in seconds
      */
     public JwtVerifier(
             IssuerClient client,
             Collection<String> algorithms,
-            Set<String> audiences,
+            @Nullable Set<String> audiences,
             int clockSkewS) {
         JWKSource<SecurityContext> keys = (selector, context) -> selectKeys(client, selector);
         processor.setJWSTypeVerifier(
@@ -58,7 +61,8 @@ public final class JwtVerifier {
         processor.setJWSVerifierFactory(Ed25519Verifier.factory());
         var claims =
                 new DefaultJWTClaimsVerifier<>(
-                        new HashSet<>(audiences), // Nimbus calls contains(null)
+                        // Nimbus calls contains(null).
+                        audiences == null ? null : new HashSet<>(audiences),
                         new JWTClaimsSet.Builder().issuer(client.issuer()).build(),
                         Set.of(),
                         Set.of());

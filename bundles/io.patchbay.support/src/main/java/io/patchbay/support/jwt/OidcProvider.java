@@ -12,6 +12,8 @@ import java.util.List;
  *
  * @param clientSecret the client secret or a reference to it; empty for a public client
  * @param redirectUri the callback URI; empty to derive it from the request
+ * @param readsAccessToken whether the role claim may come from the access token. Only a claim that
+ *     the operator has named may, because {@code roles} could be those of another API
  * @param loginLifetimeS the time after which the provider must confirm the account again
  */
 public record OidcProvider(
@@ -22,6 +24,7 @@ public record OidcProvider(
         String redirectUri,
         List<String> scopes,
         ClaimMapping claims,
+        boolean readsAccessToken,
         long loginLifetimeS,
         String cookieDomain,
         String sameSite,
@@ -57,6 +60,7 @@ public record OidcProvider(
                         ? config.get("scopes").asStrings()
                         : List.of("openid", "profile", "email"),
                 readClaimMapping(issuer, config),
+                config.has("role_claim"),
                 config.getLong("ticket_expiry_secs", DEFAULT_LIFETIME_S, 1, Integer.MAX_VALUE),
                 config.getString("cookie_domain", ""),
                 config.getChoice("cookie_same_site", "lax", "strict", "none"),

@@ -7,11 +7,15 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Collection;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /** Adds values that a peer controls to a log line as key-value pairs. */
 public final class LogFields {
     private static final int MAX_LENGTH = 256;
+    private static final int MAX_LIST_LENGTH = 160;
+    private static final int MAX_ITEM_LENGTH = 100;
 
     /** Characters that could forge a line or a field in the text format. */
     private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}\"\\\\]");
@@ -30,7 +34,10 @@ public final class LogFields {
         for (int i = 0; i < fields.length; i += 2) {
             Object value = fields[i + 1];
             if (value != null) {
-                result = result.addKeyValue(String.valueOf(fields[i]), sanitize(value));
+                result =
+                        result.addKeyValue(
+                                String.valueOf(fields[i]),
+                                value instanceof Number ? value : sanitize(value.toString()));
             }
         }
         return result;
@@ -47,13 +54,28 @@ public final class LogFields {
                 : String.valueOf(peer);
     }
 
-    private static Object sanitize(Object value) {
-        if (value instanceof Number) {
-            return value;
+    /** Lists as many values as leave room for a sentence in one field, and counts the others. */
+    public static String list(Collection<?> values) {
+        var listed = new StringJoiner(", ", "[", "]");
+        int remaining = values.size();
+        for (Object value : values) {
+            String item = sanitize(String.valueOf(value), MAX_ITEM_LENGTH);
+            if (listed.length() + item.length() > MAX_LIST_LENGTH) {
+                return listed + " and " + remaining + " more";
+            }
+            listed.add(item);
+            remaining--;
         }
-        String text = value.toString();
+        return listed.toString();
+    }
+
+    static String sanitize(String text) {
+        return sanitize(text, MAX_LENGTH);
+    }
+
+    private static String sanitize(String text, int maxLength) {
         String shortened =
-                text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH - 3) + "..." : text;
+                text.length() > maxLength ? text.substring(0, maxLength - 3) + "..." : text;
         return UNSAFE.matcher(shortened).replaceAll("?");
     }
 }

@@ -28,7 +28,8 @@ public final class SecurityEventLog {
      *
      * @param realm an existing realm, or {@code null} if the requested one does not exist
      * @param authid the claimed identity, or {@code null} if the client named none
-     * @param reason the actual cause, which may be more specific than the client is told
+     * @param reason the actual cause, which may be more specific than the client is told; may quote
+     *     a peer
      */
     public void loginFailed(
             @Nullable Uri realm,
@@ -36,8 +37,9 @@ public final class SecurityEventLog {
             String method,
             ConnectionInfo connection,
             String reason) {
-        ClientFailure.ofLogin(realm, authid, method, connection, reason).report();
-        logLogin(realm, authid, method, connection, reason);
+        String safeReason = LogFields.sanitize(reason);
+        ClientFailure.ofLogin(realm, authid, method, connection, safeReason).report();
+        logLogin(realm, authid, method, connection, safeReason);
     }
 
     /** Like {@link #loginFailed}, for a login that was rejected because of earlier failures. */
@@ -60,7 +62,7 @@ public final class SecurityEventLog {
         String address = LogFields.address(connection);
         log.warn(
                 realm + " " + address,
-                Arrays.asList(authid, method),
+                Arrays.asList(authid, method, reason),
                 "Login failed",
                 "realm",
                 realm,

@@ -1,6 +1,9 @@
 package io.patchbay.support.jwt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.nimbusds.jwt.proc.BadJWTException;
 
 import io.patchbay.support.jwt.ClaimMapping.TokenType;
 
@@ -8,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,9 +22,32 @@ class ClaimMappingTest {
 
     private static Optional<List<String>> roles(
             TokenType type, Map<String, String> mapping, String claim, Object value) {
-        return new ClaimMapping(type, "https://a", "sub", List.of("access.roles", "role"), mapping)
-                .user(Map.of("sub", "joe", claim, value))
-                .map(ClaimMapping.User::roles);
+        try {
+            return Optional.of(
+                    new ClaimMapping(
+                                    type,
+                                    "https://a",
+                                    "sub",
+                                    List.of("access.roles", "role"),
+                                    mapping)
+                            .user(Map.of("sub", "joe", claim, value))
+                            .roles());
+        } catch (BadJWTException refused) {
+            return Optional.empty();
+        }
+    }
+
+    @Test
+    void boundsAndSanitizesUnmappedValues() {
+        var mapping =
+                new ClaimMapping(TokenType.ID_TOKEN, "https://a", "sub", List.of("role"), MAPPING);
+        List<String> values = Collections.nCopies(1000, "a\n" + "b".repeat(1000));
+
+        assertThatThrownBy(() -> mapping.user(Map.of("sub", "joe", "role", values)))
+                .message()
+                .contains("[a?b")
+                .endsWith("and 999 more")
+                .hasSizeLessThan(256);
     }
 
     @ParameterizedTest
@@ -44,7 +71,7 @@ class ClaimMappingTest {
     }
 
     @Test
-    void findsNestedClaimWhoseNameContainsDots() {
+    void findsNestedClaimWhoseNameContainsDots() throws BadJWTException {
         var mapping =
                 new ClaimMapping(
                         TokenType.ACCESS_TOKEN,
@@ -54,10 +81,8 @@ class ClaimMappingTest {
                         Map.of());
         var access = Map.of("my", Map.of(), "my.app", Map.of("roles", "ops"));
 
-        assertThat(
-                        mapping.user(Map.of("sub", "joe", "access", access))
-                                .map(ClaimMapping.User::roles))
-                .contains(List.of("ops"));
+        assertThat(mapping.user(Map.of("sub", "joe", "access", access)).roles())
+                .containsExactly("ops");
     }
 
     @Test
