@@ -126,7 +126,7 @@ final class DocumentReader {
             throw item.invalid(REALM, "the URI of a realm");
         }
         item.getChoice("format", CatalogEntry.FORMAT);
-        Contract contract = contract(item);
+        Contract contract = contract(item, defaults.validation());
         Validation validation = validation(item, contract.uri(), defaults.validation());
         return new CatalogEntry(
                 Uri.of(realm),
@@ -139,15 +139,16 @@ final class DocumentReader {
                 new ViolationLog());
     }
 
-    private Contract contract(ConfigReader item) {
+    private Contract contract(ConfigReader item, Validation inherited) {
         item.get("kind").asString();
         Kind kind = Kind.valueOf(constant(item.getChoice("kind", "procedure", "topic", "error")));
         MatchPolicy match =
                 MatchPolicy.valueOf(
                         constant(item.getChoice("match_policy", "exact", "prefix", "wildcard")));
+        Uri uri = uri(item.get("uri"), match);
         return new Contract(
                 kind,
-                uri(item.get("uri"), match),
+                uri,
                 match,
                 item.get("description").asString(""),
                 payload(item, ""),
@@ -155,6 +156,7 @@ final class DocumentReader {
                 item.get("errors").optionalItems("an array of URIs").stream()
                         .map(error -> uri(error, MatchPolicy.EXACT))
                         .toList(),
+                validation(item, uri, inherited) == Validation.ENFORCE,
                 extensions(item));
     }
 

@@ -48,6 +48,15 @@ class CatalogTest {
     }
 
     @Test
+    void tellsWhetherContractIsEnforced() {
+        for (String mode : List.of("off", "report", "enforce")) {
+            node.load(document("api", mode, TOPIC));
+
+            assertThat(topic("t").isEnforced()).isEqualTo(mode.equals("enforce"));
+        }
+    }
+
+    @Test
     void loadsReplacesAndDeletesDocumentOfBondyThatSpansRealms() {
         Map<String, Object> bondy =
                 json(

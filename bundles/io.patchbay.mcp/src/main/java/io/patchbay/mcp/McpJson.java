@@ -39,13 +39,13 @@ final class McpJson {
 
     private static final int MAX_DEPTH = 64;
     private static final int MAX_TOKENS = 100_000;
+    private static final int MAX_DESCRIPTION_LENGTH = 8192;
 
     /**
      * Limits written JSON, which exists in several copies. The limit of a WAMP message does not,
      * because a payload grows up to thirteenfold as escaped text and structured content.
      */
-    private static final long MAX_WRITTEN_BYTES =
-            Math.min(16 << 20, DecodeBudget.DEFAULT_LIMIT_BYTES / 4);
+    static final long MAX_WRITTEN_BYTES = Math.min(16 << 20, DecodeBudget.DEFAULT_LIMIT_BYTES / 4);
 
     /** Keeps a payload, which is written up to three times, from stalling the event loop. */
     private static final long MAX_PAYLOAD_TEXT_BYTES = Math.min(4 << 20, MAX_WRITTEN_BYTES);
@@ -128,6 +128,11 @@ final class McpJson {
         return value instanceof Map<?, ?> members ? members : Map.of();
     }
 
+    /** Returns the value if it is an array, or else an empty one. */
+    static List<?> list(@Nullable Object value) {
+        return value instanceof List<?> items ? items : List.of();
+    }
+
     /**
      * @throws McpError if the parameter is not a string
      */
@@ -195,5 +200,15 @@ final class McpJson {
 
     static String text(Object value) {
         return new String(write(value), UTF_8);
+    }
+
+    /** Shortens a description, and removes the unpaired surrogates that strict parsers refuse. */
+    static String description(String text) {
+        var result = new StringBuilder();
+        text.codePoints()
+                .limit(MAX_DESCRIPTION_LENGTH)
+                .filter(c -> Character.getType(c) != Character.SURROGATE)
+                .forEach(result::appendCodePoint);
+        return result.toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.mcp;
 
+import com.fasterxml.jackson.databind.util.RawValue;
+
 import io.modelcontextprotocol.server.McpAsyncServerExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.permission.Action;
@@ -7,6 +9,7 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.mcp.Offers.Offer;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -14,11 +17,10 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
-import org.jspecify.annotations.Nullable;
-
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -39,19 +41,11 @@ record McpRequest(
         EventLoopExecutor loop) {
     private static final int PAGE_SIZE = 500;
 
+    /** A page ends once it has this many characters, which take up to three bytes each. */
+    private static final long PAGE_LENGTH = McpJson.MAX_WRITTEN_BYTES / 8;
+
     /** Limits the load that one listing puts on a dynamic authorizer. */
     private static final int CONCURRENT_CHECKS = 8;
-
-    /** One page of a list, and the cursor of the next one. */
-    record Page<T>(List<T> items, @Nullable String nextCursor) {
-        /** Returns the result of a list method. */
-        Map<String, Object> toResult(String key, Function<T, Object> description) {
-            List<Object> described = items.stream().map(description).toList();
-            return nextCursor == null
-                    ? Map.of(key, described)
-                    : Map.of(key, described, "nextCursor", nextCursor);
-        }
-    }
 
     /**
      * Decodes and converts a payload. It stays charged until the subscriber has written the result.
@@ -77,7 +71,8 @@ record McpRequest(
     }
 
     /** Returns the requested page of the visible candidates. The cursor is a candidate's index. */
-    <T> Mono<Page<T>> page(List<T> candidates, Function<T, Mono<Boolean>> isVisible) {
+    <T extends Offer> Mono<Map<String, Object>> page(
+            String key, List<T> candidates, Function<T, Mono<Boolean>> isVisible) {
         int start = Math.min(cursor(), candidates.size());
         return Flux.range(start, candidates.size() - start)
                 .flatMapSequential(
@@ -89,16 +84,22 @@ record McpRequest(
                         CONCURRENT_CHECKS)
                 .take(PAGE_SIZE + 1)
                 .collectList()
-                .map(
-                        indexes ->
-                                new Page<>(
-                                        indexes.stream()
-                                                .limit(PAGE_SIZE)
-                                                .map(candidates::get)
-                                                .toList(),
-                                        indexes.size() > PAGE_SIZE
-                                                ? indexes.getLast().toString()
-                                                : null));
+                .map(indexes -> toPage(key, candidates, indexes));
+    }
+
+    private static Map<String, Object> toPage(
+            String key, List<? extends Offer> candidates, List<Integer> visible) {
+        var items = new ArrayList<RawValue>();
+        long length = 0;
+        for (int index : visible) {
+            if (items.size() == PAGE_SIZE || length >= PAGE_LENGTH) {
+                return Map.of(key, items, "nextCursor", Integer.toString(index));
+            }
+            String json = candidates.get(index).json();
+            items.add(new RawValue(json));
+            length += json.length();
+        }
+        return Map.of(key, items);
     }
 
     private int cursor() {

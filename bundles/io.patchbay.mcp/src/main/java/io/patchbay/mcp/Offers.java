@@ -2,13 +2,13 @@ package io.patchbay.mcp;
 
 import io.modelcontextprotocol.spec.McpSchema.Tool;
 import io.modelcontextprotocol.spec.McpSchema.ToolAnnotations;
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.contract.Catalog;
 import io.patchbay.api.contract.Contract;
 import io.patchbay.api.contract.Contract.Kind;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,12 +32,25 @@ final class Offers {
     private static final String HINTS = "x-mcp";
     private static final Pattern TOOL_NAME = Pattern.compile("[\\w.-]{1,128}");
 
+    private static final int MAX_SCHEMA_LENGTH = 64 << 10;
+    private static final int MAX_OFFER_LENGTH = 4 * MAX_SCHEMA_LENGTH;
+
+    /** For all tools together, because each has a copy of the definitions that contracts share. */
+    private static final long MAX_TOTAL_SCHEMA_LENGTH = DecodeBudget.DEFAULT_LIMIT_BYTES / 2;
+
+    /** An item of a list. */
+    interface Offer {
+        /** Returns the item's JSON. It is written in advance, so that it cannot fail a listing. */
+        String json();
+    }
+
     /**
      * A procedure as a tool.
      *
      * @param returnsContent whether the positional results are MCP content blocks
      */
-    record OfferedTool(Uri procedure, Tool description, boolean returnsContent) {}
+    record OfferedTool(Uri procedure, String name, String json, boolean returnsContent)
+            implements Offer {}
 
     /**
      * A topic as a resource, or a topic pattern as a resource template.
@@ -46,10 +59,8 @@ final class Offers {
      *     payload as JSON
      */
     record OfferedResource(
-            Contract contract,
-            ResourceUri uri,
-            Map<String, Object> description,
-            @Nullable String mimeType) {}
+            Contract contract, ResourceUri uri, String json, @Nullable String mimeType)
+            implements Offer {}
 
     /** The topic that a resource URI names. */
     record Topic(Uri uri, OfferedResource resource) {}
@@ -72,12 +83,22 @@ final class Offers {
     }
 
     synchronized void reload() {
-        tools = collect(Kind.PROCEDURE, true, this::tool, tool -> tool.description().name());
+        int schemaCount = 2 * Math.max(1, catalog.list(realm, Kind.PROCEDURE).size());
+        var schemas =
+                new ToolSchemas(
+                        arguments.argsKey(),
+                        Math.min(MAX_SCHEMA_LENGTH, MAX_TOTAL_SCHEMA_LENGTH / schemaCount));
+        tools =
+                collect(
+                        Kind.PROCEDURE,
+                        true,
+                        (contract, hints) -> tool(contract, hints, schemas),
+                        OfferedTool::name);
         resources = collect(Kind.TOPIC, true, this::resource, found -> found.uri().toString());
         templates = collect(Kind.TOPIC, false, this::resource, found -> found.uri().toString());
     }
 
-    private <T> Map<String, T> collect(
+    private <T extends Offer> Map<String, T> collect(
             Kind kind,
             boolean isExact,
             BiFunction<Contract, ConfigReader, T> factory,
@@ -91,10 +112,13 @@ final class Offers {
             try {
                 var reader = ConfigReader.of(HINTS, hints.equals(true) ? Map.of() : hints);
                 T offer = factory.apply(contract, reader);
+                if (offer.json().length() > MAX_OFFER_LENGTH) {
+                    throw reader.error("is too large");
+                }
                 if (offers.putIfAbsent(name.apply(offer), offer) != null) {
                     throw reader.error("another contract is offered as " + name.apply(offer));
                 }
-            } catch (ConfigException | IllegalArgumentException e) {
+            } catch (RuntimeException e) {
                 LOG.warn(
                         "Cannot offer {} of realm {} over MCP; omitting it: {}",
                         contract.uri(),
@@ -105,7 +129,7 @@ final class Offers {
         return offers;
     }
 
-    private OfferedTool tool(Contract contract, ConfigReader hints) {
+    private static OfferedTool tool(Contract contract, ConfigReader hints, ToolSchemas schemas) {
         hints.rejectUnknownKeys(List.of("name", "title", "annotations", "content"));
         String name = hints.getString("name", contract.uri().toString());
         if (!TOOL_NAME.matcher(name).matches()) {
@@ -113,17 +137,18 @@ final class Offers {
         }
         boolean returnsContent = hints.getBoolean("content", false);
         Tool.Builder tool =
-                Tool.builder(name, arguments.toSchema(contract.arguments()))
+                Tool.builder(name, schemas.input(contract.arguments()))
                         .description(describe(contract));
         hints.findString("title").ifPresent(tool::title);
         if (hints.has("annotations")) {
             Map<String, Object> annotations = hints.get("annotations").asMap();
             tool.annotations(McpJson.MAPPER.convertValue(annotations, ToolAnnotations.class));
         }
-        if (contract.result().isDescribed() && !returnsContent) {
-            tool.outputSchema(arguments.toResultSchema(contract.result()));
+        // A client discards a result that violates the schema, after the procedure has run.
+        if (contract.isEnforced() && contract.result().isDescribed() && !returnsContent) {
+            tool.outputSchema(schemas.output(contract.result()));
         }
-        return new OfferedTool(contract.uri(), tool.build(), returnsContent);
+        return new OfferedTool(contract.uri(), name, McpJson.text(tool.build()), returnsContent);
     }
 
     private OfferedResource resource(Contract contract, ConfigReader hints) {
@@ -140,13 +165,13 @@ final class Offers {
         hints.findString("title").ifPresent(title -> description.put("title", title));
         description.put("description", describe(contract));
         description.put("mimeType", mimeType.orElse(McpJson.MEDIA_TYPE));
-        return new OfferedResource(contract, uri, description, mimeType.orElse(null));
+        return new OfferedResource(contract, uri, McpJson.text(description), mimeType.orElse(null));
     }
 
     private static String describe(Contract contract) {
         return contract.description().isEmpty()
                 ? "The " + contract.kind().wireName() + " " + contract.uri()
-                : contract.description();
+                : McpJson.description(contract.description());
     }
 
     List<OfferedTool> tools() {

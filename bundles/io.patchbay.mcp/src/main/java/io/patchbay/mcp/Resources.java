@@ -71,22 +71,22 @@ final class Resources {
     }
 
     Mono<Map<String, Object>> list(McpRequest request) {
-        return request.page(context.offers().resources(), found -> isAllowed(request, found))
-                .map(page -> page.toResult("resources", OfferedResource::description));
+        return request.page(
+                "resources", context.offers().resources(), found -> isAllowed(request, found));
     }
 
     /** Lists a template if the client may read all its topics, or those with its own name. */
     Mono<Map<String, Object>> listTemplates(McpRequest request) {
         return request.page(
-                        context.offers().templates(),
-                        template ->
-                                isAllowed(request, template)
-                                        .flatMap(
-                                                all ->
-                                                        all
-                                                                ? Mono.just(true)
-                                                                : isOwnAllowed(request, template)))
-                .map(page -> page.toResult("resourceTemplates", OfferedResource::description));
+                "resourceTemplates",
+                context.offers().templates(),
+                template ->
+                        isAllowed(request, template)
+                                .flatMap(
+                                        all ->
+                                                all
+                                                        ? Mono.just(true)
+                                                        : isOwnAllowed(request, template)));
     }
 
     private static Mono<Boolean> isAllowed(McpRequest request, OfferedResource resource) {

@@ -52,9 +52,9 @@ record Tools(EndpointContext context) {
 
     Mono<Map<String, Object>> list(McpRequest request) {
         return request.page(
-                        context.offers().tools(),
-                        tool -> request.isAllowed(Action.CALL, tool.procedure(), MatchPolicy.EXACT))
-                .map(page -> page.toResult("tools", OfferedTool::description));
+                "tools",
+                context.offers().tools(),
+                tool -> request.isAllowed(Action.CALL, tool.procedure(), MatchPolicy.EXACT));
     }
 
     Mono<Object> call(McpRequest request) {

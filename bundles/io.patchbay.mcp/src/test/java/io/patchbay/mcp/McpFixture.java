@@ -102,9 +102,21 @@ abstract class McpFixture {
 
         void add(Contract.Kind kind, String uri, MatchPolicy match, String extensions) {
             var any = PayloadSchema.ANY;
-            contracts.add(
+            add(
                     new Contract(
-                            kind, Uri.of(uri), match, "", any, any, List.of(), map(extensions)));
+                            kind,
+                            Uri.of(uri),
+                            match,
+                            "",
+                            any,
+                            any,
+                            List.of(),
+                            false,
+                            map(extensions)));
+        }
+
+        void add(Contract... added) {
+            contracts.addAll(List.of(added));
             listeners.forEach(listener -> listener.accept(Uri.of("shop")));
         }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.patchbay.api.contract.Contract.Kind;
-import io.patchbay.api.contract.PayloadSchema;
 import io.patchbay.api.session.WampException;
 import io.patchbay.mcp.FakeRealm.FakeCall;
 import io.patchbay.wamp.Dict;
@@ -270,38 +269,6 @@ class ToolsTest extends McpFixture {
 
         assertThat(response.message().at("/error/code").asInt()).isEqualTo(-32602);
         assertThat(realm.calls).isEmpty();
-    }
-
-    @Test
-    void describesTupleInResultSoThatDraft7AcceptsIt() {
-        var result = new PayloadSchema(map("{'prefixItems':[{'items':{}}],'items':false}"), null);
-
-        assertThat(new Arguments("@args").toResultSchema(result).get("properties"))
-                .isEqualTo(
-                        map(
-                                """
-                {'@args':{'type':'array','prefixItems':[{'items':{}}],'unevaluatedItems':false}}
-                """));
-    }
-
-    @Test
-    void nestsSchemaOfPositionalArguments() {
-        var payload =
-                new PayloadSchema(
-                        map("{'items':{'$ref':'#/$defs/Id'},'minItems':1,'$defs':{'Id':{}}}"),
-                        map(
-                                "{'$ref':'#/$defs/Item','$defs':{'Item':{'properties':{'note':true}}}}"));
-
-        Map<String, Object> schema = new Arguments("@args").toSchema(payload);
-
-        assertThat(schema)
-                .isEqualTo(
-                        map(
-                                """
-                {'type':'object','required':['@args'],'$defs':{'Item':{'properties':{'note':true}}},
-                 'properties':{'note':{},'@args':{'type':'array','minItems':1,'$defs':{'Id':{}},
-                   'items':{'$ref':'#/properties/@args/$defs/Id'}}}}
-                """));
     }
 
     @Test

@@ -69,6 +69,8 @@ class DecodingRulesTest {
                 // Payloads of a few kilobytes, whose values are not kept.
                 "RelayElection",
                 "Trace",
+                // It limits the conversion of stored contracts, one at a time.
+                "ToolSchemas",
                 // It evaluates the constants of a template, within a fixed cost.
                 "EvaluationContext");
     }

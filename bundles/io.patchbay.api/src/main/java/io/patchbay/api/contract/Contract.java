@@ -15,6 +15,7 @@ import java.util.Map;
  * @param arguments the payload of a call, event or error
  * @param result the payload of a procedure's final result
  * @param errors the errors with which a procedure may fail
+ * @param isEnforced whether the router rejects payloads that violate the schemas
  * @param extensions the members of the entry whose names start with {@code x-}, as JSON values
  */
 public record Contract(
@@ -25,6 +26,7 @@ public record Contract(
         PayloadSchema arguments,
         PayloadSchema result,
         List<Uri> errors,
+        boolean isEnforced,
         Map<String, Object> extensions) {
 
     /** What a contract describes. */

@@ -53,6 +53,7 @@ class ContractTypesTest {
                             PAYLOAD,
                             PAYLOAD,
                             List.of(),
+                            false,
                             Map.of()));
         }
 
