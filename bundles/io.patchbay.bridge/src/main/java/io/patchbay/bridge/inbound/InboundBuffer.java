@@ -6,7 +6,10 @@ import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Counts the records that a source has delivered and that have no result yet, and pauses the source
@@ -17,47 +20,74 @@ final class InboundBuffer {
     static final long MAX_BYTES = MemoryPolicy.BRIDGE_INBOUND.bytes();
 
     private final BufferAccount memory = new BufferAccount("an inbound mapping");
-    private @Nullable Source source;
+    private final Queue<PendingRecord> arrivals = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isSignaling = new AtomicBoolean();
     private int count;
-    private boolean isSourcePaused;
+    private volatile @Nullable Source source;
+    private volatile boolean isSourcePaused;
     private volatile boolean isFull;
     private volatile boolean isClosed;
 
     /** Sets the source to apply back-pressure to. It may already have delivered records. */
-    synchronized void setSource(Source newSource) {
+    void setSource(Source newSource) {
         source = newSource;
-        updateBackPressure();
+        signalSource();
     }
 
-    /** Adds a record and runs the action atomically, or returns false if the buffer is closed. */
-    synchronized boolean add(long bytes, Runnable action) {
-        if (isClosed) {
-            return false;
+    /** Returns the added records that the publisher has not taken yet. */
+    Queue<PendingRecord> arrivals() {
+        return arrivals;
+    }
+
+    /** Adds a record, or returns false if the buffer is closed. */
+    boolean add(PendingRecord record) {
+        synchronized (this) {
+            if (isClosed) {
+                return false;
+            }
+            count++;
+            charge(record.memoryBytes);
+            arrivals.add(record);
         }
-        count++;
-        memory.add(bytes);
-        action.run();
-        updateBackPressure();
+        signalSource();
         return true;
     }
 
-    synchronized void remove(long bytes) {
-        count--;
-        memory.add(-bytes);
-        if (isClosed && count == 0) {
-            notifyAll();
+    void remove(PendingRecord record) {
+        synchronized (this) {
+            count--;
+            charge(-record.memoryBytes);
+            if (isClosed && count == 0) {
+                notifyAll();
+            }
         }
-        updateBackPressure();
+        signalSource();
     }
 
-    private void updateBackPressure() {
-        isFull = isClosed || memory.bytes() >= memory.capacity(MAX_BYTES) / (isFull ? 2 : 1);
-        if (source != null && isFull != isSourcePaused) {
-            isSourcePaused = isFull;
-            if (isFull) {
-                source.pause();
-            } else {
-                source.resume();
+    private void charge(long bytes) {
+        memory.add(bytes);
+        long highWaterMark = memory.capacity(MAX_BYTES);
+        long lowWaterMark = highWaterMark / 2;
+        if (memory.bytes() >= highWaterMark) {
+            isFull = true;
+        } else if (memory.bytes() < lowWaterMark) {
+            isFull = false;
+        }
+    }
+
+    /** Holds no lock, because the source has its own. One thread signals on behalf of all. */
+    private void signalSource() {
+        while (source != null && isFull() != isSourcePaused && !isSignaling.getAndSet(true)) {
+            try {
+                if (isFull() && !isSourcePaused) {
+                    isSourcePaused = true;
+                    source.pause();
+                } else if (!isFull() && isSourcePaused) {
+                    isSourcePaused = false;
+                    source.resume();
+                }
+            } finally {
+                isSignaling.set(false);
             }
         }
     }
@@ -71,7 +101,7 @@ final class InboundBuffer {
     }
 
     boolean isFull() {
-        return isFull;
+        return isFull || isClosed;
     }
 
     boolean isClosed() {
@@ -79,9 +109,11 @@ final class InboundBuffer {
     }
 
     /** Rejects further records and pauses the source. */
-    synchronized void close() {
-        isClosed = true;
-        updateBackPressure();
+    void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        signalSource();
     }
 
     /** If closed, waits until the buffer is empty or the deadline has passed. */

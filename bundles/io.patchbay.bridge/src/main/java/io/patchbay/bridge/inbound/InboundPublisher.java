@@ -95,7 +95,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().name("bridge-publisher").daemon().unstarted(this::run);
     private final InboundBuffer buffer = new InboundBuffer();
-    private final Queue<PendingRecord> arrivals = new ConcurrentLinkedQueue<>();
+    private final Queue<PendingRecord> arrivals = buffer.arrivals();
     private final Queue<Completion> completions = new ConcurrentLinkedQueue<>();
     private volatile boolean isParked;
     private volatile boolean hasFailed;
@@ -222,14 +222,10 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     }
 
     private CompletableFuture<Void> submit(PendingRecord pending) {
-        Runnable enqueue =
-                () -> {
-                    stats.received.increment();
-                    arrivals.add(pending);
-                };
-        if (!buffer.add(pending.memoryBytes, enqueue)) {
+        if (!buffer.add(pending)) {
             return CompletableFuture.failedFuture(stopped());
         }
+        stats.received.increment();
         wake();
         return pending.done;
     }
@@ -594,14 +590,14 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     /** Lets the source acknowledge the record. */
     private void complete(PendingRecord pending) {
         pending.done.complete(null);
-        buffer.remove(pending.memoryBytes);
+        buffer.remove(pending);
     }
 
     /** Leaves the record with the broker, or in the dead-letter queue if it was replayed. */
     private void giveBack(PendingRecord pending, IOException cause) {
         stats.returned.increment();
         pending.done.completeExceptionally(cause);
-        buffer.remove(pending.memoryBytes);
+        buffer.remove(pending);
     }
 
     private void returnAll() {
