@@ -4,8 +4,8 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -21,7 +21,7 @@ final class KafkaSink implements Sink {
     private final KafkaClusterClient cluster;
 
     /** The topics known to exist. Cleared when the producer is replaced. */
-    private final Set<String> checkedTopics = new HashSet<>();
+    private final SequencedSet<String> checkedTopics = new LinkedHashSet<>();
 
     private ProducerSession session;
     private boolean isTopicFixed;
@@ -53,7 +53,7 @@ final class KafkaSink implements Sink {
                 }
                 session.abort(record, new SendResult.Retry(cause));
             } else if (checkedTopics.size() >= MAX_CHECKED_TOPICS) {
-                checkedTopics.clear();
+                checkedTopics.removeFirst();
             }
             checkedTopics.add(record.topic());
         }

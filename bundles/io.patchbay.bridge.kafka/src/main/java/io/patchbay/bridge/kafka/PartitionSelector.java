@@ -8,6 +8,7 @@ import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntSupplier;
 
@@ -56,8 +57,8 @@ record PartitionSelector(@Nullable Long partition, String algorithm, @Nullable S
             }
             return number.intValue();
         }
-        String name =
-                evaluated.string("algorithm", evaluated.isEmpty() ? algorithm : DEFAULT_ALGORITHM);
+        String fallback = evaluated.isEmpty() ? algorithm : DEFAULT_ALGORITHM;
+        String name = Objects.toString(evaluated.get("algorithm"), fallback);
         if (name.equals(RANDOM)) {
             return ThreadLocalRandom.current().nextInt(partitionCount.getAsInt());
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Publishes the records of one mapping. To preserve order, a connection is discarded with all
@@ -36,7 +37,7 @@ final class MqttSink implements Sink {
     private static final int MAX_TRACKED_RECORDS = 10 * PahoConnection.MAX_IN_FLIGHT;
 
     private final ConnectionOpener opener;
-    private final SinkOptions options;
+    private final Function<BridgeRecord, OutboundMessage> converter;
     private final @Nullable LoopbackPathCache pathCache;
     private final InFlightCounter inFlight = new InFlightCounter();
 
@@ -56,7 +57,7 @@ final class MqttSink implements Sink {
     MqttSink(ConnectionOpener opener, SinkOptions options, @Nullable LoopbackPathCache pathCache)
             throws IOException, InterruptedException {
         this.opener = opener;
-        this.options = options;
+        this.converter = options.converter(opener.broker().isMqtt5());
         this.pathCache = pathCache;
         this.session = connect();
     }
@@ -143,7 +144,7 @@ final class MqttSink implements Sink {
     private CompletionStage<Void> publish(BridgeRecord record) {
         OutboundMessage message;
         try {
-            message = options.toMessage(record, opener.broker().isMqtt5());
+            message = converter.apply(record);
         } catch (RuntimeException e) {
             return CompletableFuture.failedStage(e);
         }

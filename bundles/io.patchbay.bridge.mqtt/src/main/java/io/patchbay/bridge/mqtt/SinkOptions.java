@@ -2,6 +2,8 @@ package io.patchbay.bridge.mqtt;
 
 import static io.patchbay.api.config.SettingsBinder.require;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -12,9 +14,9 @@ import io.patchbay.api.config.Units;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The options of an outbound mapping. */
 record SinkOptions(
@@ -79,50 +81,60 @@ record SinkOptions(
     }
 
     /**
-     * Converts a record. Its evaluated options override the constant ones.
-     *
-     * @throws IllegalArgumentException if an option is invalid or the message has expired
+     * Returns a function that converts a record, whose evaluated options override these. It throws
+     * {@link IllegalArgumentException} if an option is invalid or the message has expired.
      */
-    OutboundMessage toMessage(BridgeRecord record, boolean isMqtt5) {
-        SinkOptions options = record.options().isEmpty() ? this : overriddenBy(record, isMqtt5);
+    Function<BridgeRecord, OutboundMessage> converter(boolean isMqtt5) {
+        long expirySeconds = expiry.map(SinkOptions::parseSeconds).orElse(0L);
+        return record -> {
+            try {
+                return record.options().isEmpty()
+                        ? toMessage(record, expirySeconds)
+                        : toMessageWithOverrides(record, expirySeconds, isMqtt5);
+            } catch (ConfigException e) {
+                throw new IllegalArgumentException(e.getMessage());
+            }
+        };
+    }
+
+    private OutboundMessage toMessage(BridgeRecord record, long expirySeconds) {
         var properties =
                 new PublishProperties(
                         record.headers(),
                         record.contentType(),
-                        options.remainingSeconds(record.timestamp()),
-                        options.responseTopic.orElse(null),
-                        options.correlationData.orElse(null));
+                        remainingSeconds(expirySeconds, record.timestamp()),
+                        responseTopic.orElse(null),
+                        correlationData.orElse(null));
         return new OutboundMessage(
-                record.topic(), record.payloadOrEmpty(), options.qos, options.retain, properties);
+                record.topic(), record.payloadOrEmpty(), qos, retain, properties);
     }
 
-    private SinkOptions overriddenBy(BridgeRecord record, boolean isMqtt5) {
-        var values = new HashMap<>(record.options().asMap());
-        values.computeIfPresent("retain", (key, flag) -> Boolean.parseBoolean(flag.toString()));
-        ConfigReader options = ConfigReader.at("", "/action/options", values);
-        try {
-            if (options.has("client_id")) {
-                throw options.get("client_id").error("must not depend on the event");
-            }
-            if (!isMqtt5) {
-                rejectMqtt5Options(options);
-            }
-            SinkOptions evaluated = of(options);
-            return new SinkOptions(
-                    options.has("qos") ? evaluated.qos : qos,
-                    options.has("retain") ? evaluated.retain : retain,
-                    clientId,
-                    evaluated.expiry.or(() -> expiry),
-                    evaluated.responseTopic.or(() -> responseTopic),
-                    evaluated.correlationData.or(() -> correlationData));
-        } catch (ConfigException e) {
-            throw new IllegalArgumentException(e.getMessage());
+    private OutboundMessage toMessageWithOverrides(
+            BridgeRecord record, long expirySeconds, boolean isMqtt5) {
+        ConfigReader options = ConfigReader.at("", "/action/options", record.options().asMap());
+        if (options.has("client_id")) {
+            throw options.get("client_id").error("must not depend on the event");
         }
+        if (!isMqtt5) {
+            rejectMqtt5Options(options);
+        }
+        Optional<byte[]> correlation =
+                options.value(CORRELATION_DATA) instanceof byte[] bytes
+                        ? Optional.of(bytes)
+                        : options.findString(CORRELATION_DATA).map(text -> text.getBytes(UTF_8));
+        Optional<Long> seconds = options.findString(EXPIRY).map(SinkOptions::parseSeconds);
+        return new SinkOptions(
+                        options.getInt("qos", qos, 0, 2),
+                        options.getBoolean("retain", retain),
+                        clientId,
+                        Optional.empty(),
+                        options.findString(RESPONSE_TOPIC).or(() -> responseTopic),
+                        correlation.or(() -> correlationData))
+                .toMessage(record, seconds.orElse(expirySeconds));
     }
 
     /** Deducts the time that the event has been queued, as a broker does. */
-    private @Nullable Long remainingSeconds(long publishedMillis) {
-        long expirySeconds = expiry.map(SinkOptions::parseSeconds).orElse(0L);
+    private static @Nullable Long remainingSeconds(long expirySeconds, long publishedMillis) {
         if (expirySeconds == 0) {
             return null;
         }

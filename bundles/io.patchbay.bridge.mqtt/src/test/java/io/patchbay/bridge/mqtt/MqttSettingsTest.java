@@ -3,11 +3,13 @@ package io.patchbay.bridge.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.testsupport.TestPeer;
+import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +19,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 class MqttSettingsTest {
@@ -131,5 +134,31 @@ class MqttSettingsTest {
                 .containsAll(connector.sinkClientIds("other", local, "out", exact));
         assertThat(connector.sourceClientIds("link", local, "in", 1, generated))
                 .doesNotContainAnyElementsOf(connector.sinkClientIds("link", local, "out", exact));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"retain,yes", "qos,3", "message_expiry,soon", "response_topic,+", "client_id,a"})
+    void rejectsInvalidEvaluatedOption(String key, String value) {
+        assertThatThrownBy(() -> convert(Dict.of(key, value)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(key);
+    }
+
+    @Test
+    void combinesConstantAndEvaluatedOptions() {
+        OutboundMessage message = convert(Dict.of("retain", "on").with("correlation_data", "a"));
+
+        assertThat(message.qos()).isEqualTo(2);
+        assertThat(message.retain()).isTrue();
+        assertThat(message.properties().expirySeconds()).isEqualTo(60);
+        assertThat(message.properties().correlationData()).containsExactly('a');
+    }
+
+    private static OutboundMessage convert(Dict evaluated) {
+        var record =
+                new BridgeRecord("1", "t", null, List.of(), null, null, Long.MAX_VALUE, evaluated);
+        return SinkOptions.of(ConfigReader.of(Map.of("qos", 2, "message_expiry", "1m")))
+                .converter(true)
+                .apply(record);
     }
 }

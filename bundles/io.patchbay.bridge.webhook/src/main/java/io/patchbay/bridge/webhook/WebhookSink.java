@@ -21,6 +21,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -112,8 +113,8 @@ final class WebhookSink implements Sink {
     }
 
     private ClientRequest toRequest(BridgeRecord record) {
-        String recordMethod =
-                LetterCase.upper(record.options().string(WebhookSettings.METHOD, method));
+        Object evaluated = record.options().get(WebhookSettings.METHOD);
+        String recordMethod = LetterCase.upper(Objects.toString(evaluated, method));
         if (!WebhookSettings.METHODS.contains(recordMethod)) {
             throw new IllegalArgumentException("the method is none of " + WebhookSettings.METHODS);
         }

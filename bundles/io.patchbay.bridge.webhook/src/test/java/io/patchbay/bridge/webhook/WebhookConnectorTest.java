@@ -204,6 +204,14 @@ class WebhookConnectorTest {
     }
 
     @Test
+    void rejectsEvaluatedMethodThatIsNoString() throws Exception {
+        var record =
+                new BridgeRecord("1", "t", null, List.of(), null, null, 0, Dict.of("method", 7L));
+
+        assertThat(send(record)).isInstanceOf(SendResult.Rejected.class);
+    }
+
+    @Test
     void sendsToExactUrlWithoutTopic() throws Exception {
         Sink sink = link.sink("test", ConfigReader.of(Map.of("method", "put")));
 
