@@ -41,7 +41,7 @@ record MethodSelector(
     }
 
     private boolean mayUseKey(String username) {
-        return policy.hasSource(CRYPTOSIGN, username, connection);
+        return policy.sources(connection).allows(CRYPTOSIGN, username);
     }
 
     /** The owner of the key may have no password. */
@@ -66,7 +66,7 @@ record MethodSelector(
     }
 
     private boolean isOpenToAll(String method) {
-        return policy.hasSource(method, PrincipalNames.ALL, connection);
+        return policy.sources(connection).allows(method, PrincipalNames.ALL);
     }
 
     private boolean checksPassword(String method) {

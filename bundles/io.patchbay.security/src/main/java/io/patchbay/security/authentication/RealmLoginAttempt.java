@@ -122,7 +122,9 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     /** Treats a user without a source for the method as unknown. */
     private Principal resolvePrincipal(String method) {
-        account = account.filter(found -> policy().hasSource(method, found.username(), connection));
+        account =
+                account.filter(
+                        found -> policy().sources(connection).allows(method, found.username()));
         if (account.isPresent()) {
             return new StoredUserPrincipal(account.get(), unknownUser(), this::onPasswordVerified);
         }
@@ -202,8 +204,8 @@ final class RealmLoginAttempt implements LoginAttempt {
     public boolean allowsMethod(String method) {
         return policy().acceptsMethod(method)
                 && (method.equals(PrincipalNames.ANONYMOUS)
-                        ? policy().hasSource(method, PrincipalNames.ANONYMOUS, connection)
-                        : policy().allowsAnyUser(method, connection));
+                        ? policy().sources(connection).allows(method, PrincipalNames.ANONYMOUS)
+                        : policy().sources(connection).allowsAnyUser(method));
     }
 
     @Override
@@ -361,7 +363,8 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (dynamicLogin != null || !identity.authmethod().equals(PrincipalNames.ANONYMOUS)) {
             return identity;
         }
-        return policy().anonymousRole(connection)
+        return policy().sources(connection)
+                .anonymousRole()
                 .map(
                         role ->
                                 Identity.ofExternal(
@@ -453,17 +456,17 @@ final class RealmLoginAttempt implements LoginAttempt {
     private boolean isSourceAllowed(Identity identity) {
         Optional<String> username = security.account(identity.authid()).map(Account::username);
         if (identity.authprovider().equals(Identity.REALM_USER) || identity.authrole().isEmpty()) {
-            return policy().hasSource(
-                            identity.authmethod(), username.orElse(PrincipalNames.ALL), connection);
+            return policy().sources(connection)
+                    .allows(identity.authmethod(), username.orElse(PrincipalNames.ALL));
         }
         String method = method(identity);
         if (method.equals(PrincipalNames.ANONYMOUS)) {
             return allowsMethod(method)
                     && (identity.authrole().equals(PrincipalNames.ANONYMOUS)
-                            || username.map(name -> policy().allowsUser(name, connection))
+                            || username.map(name -> policy().sources(connection).allowsUser(name))
                                     .orElse(true));
         }
-        return policy().hasSource(method, username.orElse(PrincipalNames.ALL), connection);
+        return policy().sources(connection).allows(method, username.orElse(PrincipalNames.ALL));
     }
 
     private void recordFailure(String method) {
@@ -495,7 +498,7 @@ final class RealmLoginAttempt implements LoginAttempt {
         if (!user.isEnabled()) {
             return "the user is disabled";
         }
-        return policy().hasSource(method, user.username(), connection)
+        return policy().sources(connection).allows(method, user.username())
                 ? "invalid credentials"
                 : NO_SOURCE;
     }

@@ -7,7 +7,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -17,14 +17,13 @@ import java.util.stream.Stream;
  * does not grow with the number of grants. Thread-safe and lock-free.
  */
 final class CompiledPermissions {
+    private static final AtomicLong IDS = new AtomicLong();
+
     /** Permissions that allow nothing. */
     static final CompiledPermissions NONE = new CompiledPermissions(List.of());
 
-    /** Minimal, because every session may have its own role set. */
-    private static final int FALLBACK_CACHE_SIZE = 2;
-
-    private static final int MIN_CACHE_SIZE = 64;
-    private static final int MAX_CACHE_SIZE = 4096;
+    private static final int MIN_CACHE_SIZE = 256;
+    private static final int MAX_CACHE_SIZE = 16_384;
     private static final int MAX_CACHED_URI_LENGTH = 128;
 
     /** The instance of the role set, which has no user. */
@@ -39,26 +38,29 @@ final class CompiledPermissions {
     private final String user;
 
     /**
-     * A two-way set-associative cache. Entries are immutable, so a data race at worst repeats a
-     * lookup.
+     * A two-way set-associative cache that the role sets of a policy share. Entries are immutable,
+     * so a data race at worst repeats a lookup.
      */
     private final @Nullable CacheEntry[] cache;
 
-    private record CacheEntry(Uri uri, int effects) {}
+    /** Identifies the role set in the cache, which must not retain it. */
+    private final long id;
+
+    record CacheEntry(long owner, Uri uri, int effects) {}
 
     CompiledPermissions(List<CompiledGrant> grants) {
         this(
                 new RoleIndexes(GrantTable.EMPTY, GrantTable.EMPTY, new GrantIndex(grants)),
                 new RoleIndexes(GrantTable.EMPTY, GrantTable.EMPTY),
-                size -> true);
+                newCache(grants.size()));
     }
 
     /**
      * @param active the grants of the active roles
      * @param inactive the grants of the other roles, of which only denials apply
-     * @param cacheBudget reserves a number of cache entries, or returns {@code false}
+     * @param cache a result of {@link #newCache}
      */
-    CompiledPermissions(RoleIndexes active, RoleIndexes inactive, IntPredicate cacheBudget) {
+    CompiledPermissions(RoleIndexes active, RoleIndexes inactive, @Nullable CacheEntry[] cache) {
         this.shared = this;
         this.active = active;
         this.inactive = inactive;
@@ -67,8 +69,8 @@ final class CompiledPermissions {
                 Stream.concat(active.stream(), inactive.stream())
                         .anyMatch(GrantIndex::hasPerUserGrants);
         this.user = "";
-        int size = cacheSize(active.stream().mapToInt(index -> index.grants().size()).sum());
-        this.cache = new CacheEntry[cacheBudget.test(size) ? size : FALLBACK_CACHE_SIZE];
+        this.cache = cache;
+        this.id = IDS.incrementAndGet();
     }
 
     private CompiledPermissions(CompiledPermissions shared, String user) {
@@ -78,6 +80,7 @@ final class CompiledPermissions {
         this.globalActions = shared.globalActions;
         this.hasPerUserGrants = shared.hasPerUserGrants;
         this.cache = shared.cache;
+        this.id = shared.id;
         this.user = user;
     }
 
@@ -95,13 +98,10 @@ final class CompiledPermissions {
         return hasPerUserGrants ? new CompiledPermissions(this, component) : this;
     }
 
-    /**
-     * Returns a power of two that grows with the number of grants, as more grants suggest more
-     * distinct URIs.
-     */
-    private static int cacheSize(int grantCount) {
-        int size = Math.clamp(4L * grantCount, MIN_CACHE_SIZE, MAX_CACHE_SIZE);
-        return Integer.highestOneBit(size - 1) << 1;
+    /** The size is a power of two. More grants suggest more distinct URIs and role sets. */
+    static @Nullable CacheEntry[] newCache(int grantCount) {
+        int size = Math.clamp(16L * grantCount, MIN_CACHE_SIZE, MAX_CACHE_SIZE);
+        return new CacheEntry[Integer.highestOneBit(size)];
     }
 
     /** Returns the combined effects of all roles. */
@@ -169,20 +169,20 @@ final class CompiledPermissions {
      */
     private int sharedEffects(Uri uri) {
         // Routing needs the string hash anyway, and a collision only causes a cache miss.
-        int hash = uri.toString().hashCode();
+        int hash = uri.toString().hashCode() + (int) id * 0x9E3779B9;
         int slot = (hash ^ hash >>> 16) & cache.length - 1;
         CacheEntry recent = cache[slot];
-        if (recent != null && recent.uri.equals(uri)) {
+        if (recent != null && recent.owner == id && recent.uri.equals(uri)) {
             return recent.effects;
         }
         CacheEntry earlier = cache[slot ^ 1];
-        if (earlier != null && earlier.uri.equals(uri)) {
+        if (earlier != null && earlier.owner == id && earlier.uri.equals(uri)) {
             return earlier.effects;
         }
         int effects = combine(index -> index.effects(uri));
         if (uri.toString().length() <= MAX_CACHED_URI_LENGTH) {
             cache[slot ^ 1] = recent;
-            cache[slot] = new CacheEntry(uri, effects);
+            cache[slot] = new CacheEntry(id, uri, effects);
         }
         return effects;
     }

@@ -1,8 +1,11 @@
 package io.patchbay.security.realm;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.security.realm.CompiledPermissions.CacheEntry;
 import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.DynamicAuthConfig;
 import io.patchbay.security.record.GrantRecord;
@@ -12,7 +15,6 @@ import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RoleNameFormat;
-import io.patchbay.security.record.SourceRecord;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -20,9 +22,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.ref.WeakReference;
-import java.net.InetAddress;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -42,13 +39,8 @@ import java.util.stream.Stream;
  * prototype. Replaced whenever either realm changes. Thread-safe.
  */
 public final class EffectiveRealmPolicy {
-    /** A role set weighs {@link #ROLE_SET_WEIGHT} plus its roles, so at most 1,000 are cached. */
+    /** A role set weighs at least 100, so at most 1,000 are cached. */
     private static final int MAX_CACHED_WEIGHT = 100_000;
-
-    private static final int ROLE_SET_WEIGHT = 100;
-
-    /** The entries that the URI caches of all role sets share, about 4 MiB. */
-    private static final int MAX_CACHED_URIS = 16_384;
 
     private static final GrantIndex IMPLICIT_GRANTS = new GrantIndex(CompiledGrant.IMPLICIT_GRANTS);
 
@@ -60,15 +52,14 @@ public final class EffectiveRealmPolicy {
     private final InheritableSettings settings;
     private final RealmRules rules;
     private final Map<String, Uri> roleAuthorizers = new TreeMap<>();
-    private final Map<RoleSet, CompiledPermissions> permissionsCache = new ConcurrentHashMap<>();
-    private final AtomicInteger cachedWeight = new AtomicInteger();
-    private final AtomicLong cachedUris = new AtomicLong();
 
     /** Includes role sets that were evicted while in use. Guarded by this. */
     private final Map<CompiledPermissions, WeakReference<PolicyReference>> references =
             new WeakHashMap<>(2);
 
-    private volatile @Nullable KeyRing keys;
+    /** Created on first use, because many realms have no sessions. Guarded by this. */
+    private @Nullable LoadingCache<RoleSet, CompiledPermissions> compiled;
+
     private volatile boolean current = true;
 
     EffectiveRealmPolicy(RealmSnapshot state, @Nullable RealmSnapshot prototype) {
@@ -126,17 +117,6 @@ public final class EffectiveRealmPolicy {
 
     public RealmRules rules() {
         return rules;
-    }
-
-    /** Returns the signing keys, which are parsed lazily because most realms never use them. */
-    KeyRing keys() {
-        KeyRing ring = keys;
-        if (ring == null) {
-            RealmRecord realm = state.realm();
-            ring = KeyRing.of(realm.uri(), realm.keys().signing());
-            keys = ring;
-        }
-        return ring;
     }
 
     public boolean isSecured() {
@@ -205,72 +185,15 @@ public final class EffectiveRealmPolicy {
                 && !(isMaster() && method.equals(PrincipalNames.ANONYMOUS));
     }
 
-    /**
-     * Returns whether a source matches the method, user and client address.
-     *
-     * @param username the username, or {@code anonymous} for anonymous clients
-     */
-    public boolean hasSource(String method, String username, ConnectionInfo connection) {
-        return sourcesFor(connection)
-                .anyMatch(
-                        source -> source.authmethod().equals(method) && source.appliesTo(username));
-    }
-
-    /** Returns whether a user may connect from the client's address with any accepted method. */
-    public boolean allowsUser(String username, ConnectionInfo connection) {
-        return sourcesFor(connection)
-                .filter(source -> source.appliesTo(username))
-                .anyMatch(source -> acceptsMethod(source.authmethod()));
-    }
-
-    /**
-     * Returns whether any non-anonymous user may connect from the client's address with the method.
-     */
-    public boolean allowsAnyUser(String method, ConnectionInfo connection) {
-        return sourcesFor(connection)
-                .filter(source -> source.authmethod().equals(method))
-                .anyMatch(source -> !source.username().equals(PrincipalNames.ANONYMOUS));
-    }
-
-    /**
-     * Returns the group that the most specific source assigns to an anonymous client. A smaller
-     * range is more specific, and then a source that names the listener.
-     */
-    public Optional<String> anonymousRole(ConnectionInfo connection) {
-        return sourcesFor(connection)
-                .filter(source -> source.authmethod().equals(PrincipalNames.ANONYMOUS))
-                .filter(source -> source.appliesTo(PrincipalNames.ANONYMOUS))
-                .max(
-                        Comparator.<SourceRecord>comparingInt(
-                                        source -> source.cidr().prefixLength())
-                                .thenComparing(source -> source.listener() != null))
-                .map(SourceRecord::role);
-    }
-
     /** Returns the dynamic authenticator of a method, if it applies to the client's listener. */
     public Optional<AuthenticatorConfig> authenticator(String method, ConnectionInfo connection) {
         return Optional.ofNullable(dynamicAuth().authenticators().get(method))
                 .filter(config -> config.appliesTo(connection.listener()));
     }
 
-    /**
-     * Returns the sources for the client's listener and address. A peer without an IP address is
-     * local and is treated as loopback.
-     */
-    private Stream<SourceRecord> sourcesFor(ConnectionInfo connection) {
-        InetAddress address = connection.address().orElseGet(InetAddress::getLoopbackAddress);
-        Stream<SourceRecord> inherited =
-                parent.sources().stream()
-                        .filter(source -> source.username().equals(PrincipalNames.ALL));
-        // The realm file, the prototype or a merge can enable security without removing sources.
-        boolean isSecured = isSecured();
-        return Stream.concat(state.sources().stream(), inherited)
-                .filter(source -> !(isSecured && source.requiresDisabledSecurity()))
-                .filter(source -> source.cidr().contains(address))
-                .filter(
-                        source ->
-                                source.listener() == null
-                                        || connection.listener().equals(source.listener()));
+    /** Returns the sources that apply to a client. */
+    public LoginSources sources(ConnectionInfo connection) {
+        return new LoginSources(this, parent.sources(), connection);
     }
 
     /** Returns the given groups and their transitive parents, ignoring unknown groups. */
@@ -318,20 +241,25 @@ public final class EffectiveRealmPolicy {
     }
 
     CompiledPermissions permissions(RoleSet roles) {
-        CompiledPermissions cached = permissionsCache.get(roles);
-        if (cached != null) {
-            return cached;
-        }
-        CompiledPermissions compiled = permissionsCache.computeIfAbsent(roles, this::compile);
-        int roleCount = roles.activeGroups().size() + roles.memberGroups().size();
-        if (cachedWeight.addAndGet(ROLE_SET_WEIGHT + roleCount) > MAX_CACHED_WEIGHT) {
-            cachedWeight.set(0);
-            permissionsCache.clear();
+        return compiled().get(roles);
+    }
+
+    private synchronized LoadingCache<RoleSet, CompiledPermissions> compiled() {
+        if (compiled == null) {
+            @Nullable CacheEntry[] uris =
+                    CompiledPermissions.newCache(state.grants().size() + parent.grants().size());
+            compiled =
+                    Caffeine.newBuilder()
+                            .executor(Runnable::run)
+                            .maximumWeight(MAX_CACHED_WEIGHT)
+                            .<RoleSet, CompiledPermissions>weigher(
+                                    (roles, unused) -> roles.weight())
+                            .build(roles -> compile(roles, uris));
         }
         return compiled;
     }
 
-    private CompiledPermissions compile(RoleSet roles) {
+    private CompiledPermissions compile(RoleSet roles, @Nullable CacheEntry[] uris) {
         if (isMaster() && roles.base().equals(PrincipalNames.ANONYMOUS)) {
             return CompiledPermissions.NONE;
         }
@@ -344,8 +272,7 @@ public final class EffectiveRealmPolicy {
         GroupMembershipGraph.expand(roles.memberGroups(), this::groupForDenials).stream()
                 .filter(name -> !activeGroups.contains(name))
                 .forEach(name -> collect(RoleNameFormat.group(name), inactive));
-        return new CompiledPermissions(
-                active, inactive, size -> cachedUris.addAndGet(size) <= MAX_CACHED_URIS);
+        return new CompiledPermissions(active, inactive, uris);
     }
 
     private void collect(String role, RoleIndexes target) {

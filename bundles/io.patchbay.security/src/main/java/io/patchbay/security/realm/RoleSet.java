@@ -26,4 +26,9 @@ record RoleSet(String base, String user, List<String> activeGroups, List<String>
                 activeGroups.stream().sorted().distinct().toList(),
                 memberGroups.stream().sorted().distinct().toList());
     }
+
+    /** Returns the relative memory of this set and its compiled permissions. */
+    int weight() {
+        return 100 + activeGroups.size() + memberGroups.size();
+    }
 }

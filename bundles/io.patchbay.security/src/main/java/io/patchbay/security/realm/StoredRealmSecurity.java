@@ -45,6 +45,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
     private final UserChangeCounters epochs = new UserChangeCounters();
     private final TokenSessionTracker tokenSessions = new TokenSessionTracker();
     private volatile EffectiveRealmPolicy currentPolicy;
+    private volatile @Nullable ParsedKeys parsedKeys;
 
     StoredRealmSecurity(
             long generation,
@@ -192,7 +193,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
     /** Returns the realm's signing keys. Keys are not inherited from the prototype. */
     public KeyRing keys() {
-        return currentPolicy.keys();
+        RealmRecord realm = currentPolicy.state().realm();
+        ParsedKeys parsed = parsedKeys;
+        if (parsed == null || !parsed.stored.equals(realm.keys())) {
+            parsed = new ParsedKeys(realm.keys(), KeyRing.of(realm.uri(), realm.keys().signing()));
+            parsedKeys = parsed;
+        }
+        return parsed.ring;
     }
 
     @Override
@@ -474,6 +481,9 @@ public final class StoredRealmSecurity implements RealmSecurity {
         return policy.permissions(identity.authid(), activeGroups, memberGroups)
                 .forUser(account.get().username());
     }
+
+    /** Keys are parsed on first use, because most realms never use them. */
+    private record ParsedKeys(RealmRecord.Keys stored, KeyRing ring) {}
 
     /** The permissions of internal sessions, and of all sessions if security is disabled. */
     private record UnrestrictedPermissions(StoredRealmSecurity realm, PolicyReference policy)

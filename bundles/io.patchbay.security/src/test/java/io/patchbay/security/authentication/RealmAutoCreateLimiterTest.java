@@ -89,9 +89,9 @@ class RealmAutoCreateLimiterTest {
         assertThat(fixture.repository().realm(Uri.of("com.new")).orElseThrow().prototypeUri())
                 .isEqualTo(PROTOTYPE);
         assertThat(policy.acceptsMethod("anonymous")).isTrue();
-        assertThat(policy.hasSource("anonymous", "anonymous", from("127.0.0.1"))).isTrue();
-        assertThat(policy.hasSource("anonymous", "anonymous", from("10.0.0.1"))).isFalse();
-        assertThat(policy.hasSource("jwt", "joe", from("10.0.0.1"))).isTrue();
+        assertThat(policy.sources(from("127.0.0.1")).allows("anonymous", "anonymous")).isTrue();
+        assertThat(policy.sources(from("10.0.0.1")).allows("anonymous", "anonymous")).isFalse();
+        assertThat(policy.sources(from("10.0.0.1")).allows("jwt", "joe")).isTrue();
     }
 
     @Test
@@ -101,7 +101,7 @@ class RealmAutoCreateLimiterTest {
         assertThat(autoCreate("com.new")).isTrue();
 
         var policy = fixture.directory().find(Uri.of("com.new")).orElseThrow().policy();
-        assertThat(policy.hasSource("anonymous", "anonymous", from("127.0.0.1"))).isFalse();
+        assertThat(policy.sources(from("127.0.0.1")).allows("anonymous", "anonymous")).isFalse();
     }
 
     @Test

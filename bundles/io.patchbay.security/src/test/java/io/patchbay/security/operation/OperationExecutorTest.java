@@ -158,7 +158,10 @@ class OperationExecutorTest {
     private boolean acceptsAnonymous(String realm, String address) {
         var remote = new InetSocketAddress(address, 1);
         var connection = new ConnectionInfo("test", "test", remote, false, List.of());
-        return fixture.security(realm).policy().hasSource("anonymous", "anonymous", connection);
+        return fixture.security(realm)
+                .policy()
+                .sources(connection)
+                .allows("anonymous", "anonymous");
     }
 
     @Test

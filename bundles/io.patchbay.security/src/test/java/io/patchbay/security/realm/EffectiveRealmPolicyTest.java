@@ -46,10 +46,8 @@ class EffectiveRealmPolicyTest {
         var remote = new InetSocketAddress(address, 1);
         return fixture.security("com.child")
                 .policy()
-                .hasSource(
-                        method,
-                        username,
-                        new ConnectionInfo("test", "test", remote, false, List.of()));
+                .sources(new ConnectionInfo("test", "test", remote, false, List.of()))
+                .allows(method, username);
     }
 
     @ParameterizedTest
@@ -64,7 +62,11 @@ class EffectiveRealmPolicyTest {
                 new ConnectionInfo(
                         "test", "test", new InetSocketAddress(address, 1), false, List.of());
 
-        assertThat(fixture.security(realm).policy().hasSource("anonymous", "anonymous", connection))
+        assertThat(
+                        fixture.security(realm)
+                                .policy()
+                                .sources(connection)
+                                .allows("anonymous", "anonymous"))
                 .isEqualTo(accepts);
     }
 

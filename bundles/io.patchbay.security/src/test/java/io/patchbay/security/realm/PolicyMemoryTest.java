@@ -2,6 +2,7 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.permission.Action;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
@@ -61,6 +62,29 @@ class PolicyMemoryTest {
 
         assertThat(retainedBytesEach(1_000, i -> policy.permissions("", List.of("g" + i), names)))
                 .isLessThan(2L * names.size());
+    }
+
+    @Test
+    void keepsFrequentRoleSetWhileOthersComeAndGo() {
+        var policy = new EffectiveRealmPolicy(large, null);
+        CompiledPermissions frequent = policy.permissions("", List.of(), List.of());
+
+        for (String name : names) {
+            policy.permissions("", List.of(name), List.of());
+            assertThat(policy.permissions("", List.of(), List.of())).isSameAs(frequent);
+        }
+    }
+
+    @Test
+    void roleSetsShareCacheButNoDecisions() {
+        var policy = new EffectiveRealmPolicy(large, null);
+
+        for (int i = 0; i < 10_000; i++) {
+            List<String> groups = List.of("g" + i % 2, "g" + (2 + i % 1_997));
+            CompiledPermissions granted = policy.permissions("", groups, groups);
+            assertThat(granted.isAllowed(Action.CALL, Uri.of("app.g0"), MatchPolicy.EXACT))
+                    .isEqualTo(i % 2 == 0);
+        }
     }
 
     @Test
