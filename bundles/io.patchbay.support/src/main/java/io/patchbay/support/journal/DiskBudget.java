@@ -178,7 +178,9 @@ final class DiskBudget {
         realms.values().forEach(realm -> realm.accounts.values().removeIf(it -> it.journals == 0));
         realms.values().removeIf(realm -> realm.accounts.isEmpty() && realm.reservedBytes == 0);
         long reserve = reserveOf(totalBytes);
-        isLow = freeBytes < 2 * reserve + (isLow ? reserve / 4 : 0);
+        long lowWaterMark = 2 * reserve;
+        long highWaterMark = lowWaterMark + reserve / 4;
+        isLow = freeBytes < (isLow ? highWaterMark : lowWaterMark);
         if (isLow) {
             findings.add(
                     ProblemKind.DISK_SPACE_LOW,
@@ -189,12 +191,17 @@ final class DiskBudget {
         realms.forEach((name, realm) -> review(disk, name, realm, findings));
     }
 
+    private static boolean exceeds(
+            boolean hasExceeded, double value, double lowWaterMark, double highWaterMark) {
+        return value > (hasExceeded ? lowWaterMark : highWaterMark);
+    }
+
     private void review(String disk, String name, Realm realm, Findings findings) {
         long share = shareOf(realm);
         if (realm.fullReviews > 0 && realm.usedBytes + realm.missingBytes <= share) {
             realm.fullReviews--;
         }
-        realm.isLow = realm.usedBytes > share * (realm.isLow ? 0.65 : 0.75);
+        realm.isLow = exceeds(realm.isLow, (double) realm.usedBytes, 0.65 * share, 0.75 * share);
         if (realm.fullReviews > 0 || realm.isLow) {
             findings.add(
                     realm.fullReviews > 0
@@ -205,7 +212,8 @@ final class DiskBudget {
                             .formatted(name, realm.usedBytes / MIB, disk, share / MIB));
         }
         double limits = realm.accounts.values().stream().mapToDouble(it -> it.limitBytes).sum();
-        realm.isOvercommitted = limits > share * (realm.isOvercommitted ? 0.95 : 1);
+        realm.isOvercommitted =
+                exceeds(realm.isOvercommitted, limits, 0.95 * share, (double) share);
         if (realm.isOvercommitted) {
             findings.add(
                     ProblemKind.DISK_OVERCOMMITTED,

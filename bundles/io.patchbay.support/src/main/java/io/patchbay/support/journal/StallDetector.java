@@ -61,7 +61,8 @@ final class StallDetector {
             oldest = Math.max(oldest, ++operation.ticks);
         }
         lateTicks = (lateTicks << 1) | (oldest >= LATE_TICKS ? 1 : 0);
-        isSlow = Long.bitCount(lateTicks) >= (isSlow ? 1 : SLOW_TICKS);
+        boolean hasRecovered = lateTicks == 0;
+        isSlow = isSlow ? !hasRecovered : Long.bitCount(lateTicks) >= SLOW_TICKS;
         isStalled = oldest >= STALLED_TICKS;
         if (isStalled) {
             waiters.forEach((result, error) -> result.completeExceptionally(error.apply(MESSAGE)));
