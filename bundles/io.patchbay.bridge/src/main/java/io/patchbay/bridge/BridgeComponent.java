@@ -241,8 +241,7 @@ public final class BridgeComponent
 
     @Override
     public Baseline beforeUpdate() {
-        return Baseline.allOf(
-                bridges.links().values().stream().map(link -> link.beforeUpdate()).toList());
+        return bridges.beforeUpdate();
     }
 
     @Override
@@ -250,10 +249,7 @@ public final class BridgeComponent
         if (!controller.hasAllLinks()) {
             return Optional.empty();
         }
-        return Optional.of(
-                bridges.links().values().stream()
-                        .flatMap(link -> link.failure().stream())
-                        .toList());
+        return Optional.of(bridges.failures());
     }
 
     private static String connectorName(Map<String, Object> properties) {

@@ -20,6 +20,7 @@ import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SecretFilter;
+import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.journal.DataCatalog;
@@ -700,6 +701,24 @@ final class LinkAndMappingManager implements AutoCloseable {
         } catch (IOException | ExecutionException e) {
             return new TestResult(false, ErrorMessages.describe(e));
         }
+    }
+
+    /** See {@link UpdateCheck#beforeUpdate}. */
+    UpdateCheck.Baseline beforeUpdate() {
+        return UpdateCheck.Baseline.allOf(
+                Stream.concat(
+                                links.values().stream().map(ConnectionSupervisor::beforeUpdate),
+                                mappings().stream().map(it -> it.updateCheck.beforeUpdate()))
+                        .toList());
+    }
+
+    /** See {@link UpdateCheck#failures}. */
+    List<UpdateCheck.Failure> failures() {
+        return Stream.concat(
+                        links.values().stream().map(ConnectionSupervisor::failure),
+                        mappings().stream().map(it -> it.updateCheck.failure()))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Updates the node's problems. Must be called periodically, because connectors are polled. */

@@ -33,7 +33,8 @@ final class ProgressMonitor {
             MappingStats stats = mapping.stats;
             return new Sample(
                     mapping.spec().name(),
-                    mapping.currentError(),
+                    // A mapping that drops everything has neither a backlog nor retries.
+                    stats.isDropping() ? mapping.currentOrRecentError() : mapping.currentError(),
                     !mapping.blockingError().isEmpty(),
                     mapping.queueDepth().size() + mapping.lag(),
                     stats.delivered.sum()

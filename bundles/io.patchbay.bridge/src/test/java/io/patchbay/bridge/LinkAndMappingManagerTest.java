@@ -12,6 +12,7 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
@@ -19,12 +20,14 @@ import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
+import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.spec.UnknownKeyPolicy;
@@ -54,6 +57,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -650,5 +654,129 @@ class LinkAndMappingManagerTest {
 
         apply(mapping);
         assertThat(awaitRecords(1)).containsExactly("1");
+    }
+
+    private RunningMapping startInbound() throws Exception {
+        var action = Map.of("type", "wamp_publish", "realm", FakeRealm.NAME, "topic", TOPIC);
+        apply(
+                MappingSpec.read(
+                        Map.of(
+                                "name",
+                                "in",
+                                "bridge",
+                                "list",
+                                "from",
+                                Map.of("encoding", "string"),
+                                "action",
+                                action)));
+        RunningMapping mapping = bridges.mapping("in").orElseThrow();
+        await(mapping.link::isOpen);
+        return mapping;
+    }
+
+    private BridgeConnector installFaulty(String method, String fault, int ranking) {
+        BridgeConnector broken = faulty(BridgeConnector.class, method, fault);
+        bridges.addConnector("list", broken, Map.of("service.ranking", ranking));
+        return broken;
+    }
+
+    private static boolean isReportedAsBlocked(RunningMapping mapping) {
+        var monitor = new ProgressMonitor();
+        var samples = List.of(ProgressMonitor.Sample.of(mapping));
+        monitor.update(samples, 0);
+        return !monitor.update(samples, TimeUnit.SECONDS.toNanos(5)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sink, exception", "send, error", "send, exception"})
+    void updateFailsIfMappingNoLongerDelivers(String method, String fault) throws Exception {
+        apply(ordersMapping("exact", TOPIC, ""));
+        realm.publish(TOPIC, 1).join();
+        await(bridges.mapping("orders").orElseThrow().stats::isDelivering);
+        UpdateCheck.Baseline baseline = bridges.beforeUpdate();
+
+        BridgeConnector broken = installFaulty(method, fault, 1);
+        await(bridges.links().get("list")::isOpen);
+        realm.publish(TOPIC, 2).join();
+        await(() -> baseline.regression().orElse("").contains(broken.getClass().getName()));
+
+        bridges.addConnector("list", new ListConnector(), Map.of("service.ranking", 2));
+        await(() -> baseline.isConclusive() && baseline.regression().isEmpty());
+        assertThat(received).containsExactly("1", "2");
+    }
+
+    @Test
+    void updatePassesIfDestinationFailedBefore() throws Exception {
+        sendResult = CompletableFuture.completedFuture(SendResult.retry("down"));
+        apply(ordersMapping("exact", TOPIC, ""));
+        realm.publish(TOPIC, 1).join();
+        awaitRecords(1);
+        UpdateCheck.Baseline baseline = bridges.beforeUpdate();
+
+        bridges.addConnector("list", new ListConnector(), Map.of("service.ranking", 1));
+
+        await(() -> baseline.isConclusive() && baseline.regression().isEmpty());
+    }
+
+    @Test
+    void sourceThatDoesNotOpenFailsUpdateAndStartAndIsReported() throws Exception {
+        installFaulty("source", "none", 1);
+        RunningMapping mapping = startInbound();
+        await(() -> faultEntered.availablePermits() > 0 && bridges.failures().isEmpty());
+        assertThat(isReportedAsBlocked(mapping)).isFalse();
+        UpdateCheck.Baseline baseline = bridges.beforeUpdate();
+
+        installFaulty("source", "error", 2);
+
+        await(
+                () ->
+                        bridges.failures().stream()
+                                .anyMatch(it -> it.kind() == UpdateCheck.Failure.Kind.DEFECTIVE));
+        assertThat(baseline.regression().orElseThrow()).contains("mapping in", "no provider");
+        assertThat(isReportedAsBlocked(mapping)).isTrue();
+    }
+
+    @Test
+    void reportsAtMostOnceMappingUntilItDeliversAgain() throws Exception {
+        var json = new HashMap<>(ordersMapping("exact", TOPIC, "").json());
+        json.put("delivery", "at_most_once");
+        sendResult = CompletableFuture.completedFuture(SendResult.retry("down"));
+        apply(MappingSpec.read(json));
+        RunningMapping mapping = bridges.mapping("orders").orElseThrow();
+
+        realm.publish(TOPIC, 1).join();
+        await(() -> mapping.stats.droppedAtMostOnce.sum() == 1);
+        assertThat(isReportedAsBlocked(mapping)).isTrue();
+
+        sendResult = CompletableFuture.completedFuture(SendResult.ACCEPTED);
+        realm.publish(TOPIC, 2).join();
+        await(mapping.stats::isDelivering);
+        assertThat(isReportedAsBlocked(mapping)).isFalse();
+    }
+
+    @Test
+    void replaysInboundDeadLettersOnNodeWithoutShards() throws Exception {
+        Map<String, Object> results =
+                Map.of("self", new Node("east", 1), "isLocalOwner", false, "isDiscovering", false);
+        shardAssignment.connect(
+                (Cluster)
+                        Proxy.newProxyInstance(
+                                Cluster.class.getClassLoader(),
+                                new Class<?>[] {Cluster.class},
+                                (self, method, arguments) -> results.get(method.getName())));
+        RunningMapping mapping = startInbound();
+        assertThat(mapping.replay(List.of())).isZero();
+        var record =
+                new BridgeRecord(
+                        "", TOPIC, null, List.of(), "a".getBytes(UTF_8), null, 0, Dict.EMPTY);
+        mapping.deadLetters.add(
+                List.of(new DeadLetter(0, 1, "refused", BridgeRecordCodec.write(record))));
+
+        var replay = new FutureTask<>(() -> mapping.replay(List.of()));
+        Thread.startVirtualThread(replay);
+        realm.publications.poll(1, TimeUnit.MINUTES).result().complete(1L);
+
+        assertThat(replay.get()).isOne();
+        assertThat(mapping.deadLetters.size()).isZero();
     }
 }

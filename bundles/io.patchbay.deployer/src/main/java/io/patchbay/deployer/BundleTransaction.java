@@ -107,7 +107,18 @@ record BundleTransaction(
             return new Committed();
         }
         boolean isRestored = isStopped && start(current, List.of(), Optional::empty) == null;
+        if (isRestored) {
+            awaitRecovery(baseline);
+        }
         return new Failed(failure.reason(), failure.cause(), isRestored);
+    }
+
+    /** An update that followed at once would otherwise find nothing working, and so always pass. */
+    private void awaitRecovery(Baseline baseline) throws InterruptedException {
+        var deadline = new RunningTimeout(timeout.dividedBy(2));
+        while (baseline.regression().isPresent() && !deadline.hasExpired()) {
+            Thread.sleep(POLL_INTERVAL);
+        }
     }
 
     /**
@@ -149,6 +160,7 @@ record BundleTransaction(
         var deadline = new RunningTimeout(timeout);
         Optional<String> error = inspector.loadError(bundle);
         while (error.isEmpty()) {
+            boolean isConclusive = baseline.isConclusive();
             Optional<String> waiting = baseline.regression();
             for (Component component : inspector.components(bundle)) {
                 State state = component.state();
@@ -160,7 +172,7 @@ record BundleTransaction(
                     waiting = Optional.of(component.toString());
                 }
             }
-            if (waiting.isEmpty() || deadline.hasExpired()) {
+            if ((waiting.isEmpty() && isConclusive) || deadline.hasExpired()) {
                 return waiting;
             }
             Thread.sleep(POLL_INTERVAL);

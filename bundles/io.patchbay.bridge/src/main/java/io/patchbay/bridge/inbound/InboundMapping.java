@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Identity;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
@@ -21,6 +22,7 @@ import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
+import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -36,6 +38,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -231,7 +234,7 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
             }
             activeSources = List.copyOf(sources);
             lagAtFailure = 0;
-            clearError();
+            onOpened();
             while (canUseLink() && !hasRevokedShards && shards.equals(assignedShards())) {
                 link.awaitSignal(1_000_000_000);
                 requireAlive(sources, publishers);
@@ -318,13 +321,33 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
 
     @Override
     public int replay(Collection<Long> ids) throws IOException {
-        List<InboundPublisher> publishers = activePublishers;
-        if (publishers.isEmpty()) {
-            throw new IOException("the mapping is not currently consuming on this node");
+        var selectedIds = new HashSet<>(selectDeadLetterIds(ids));
+        if (deadLetters.ids().stream().noneMatch(selectedIds::contains)) {
+            return 0;
         }
+        List<InboundPublisher> publishers = activePublishers;
+        if (!publishers.isEmpty()) {
+            return replay(selectedIds, publishers.getFirst());
+        }
+        SupervisedConnection connection = link.connection();
+        if (connection == null || !canUseLink()) {
+            throw new IOException("the mapping is paused, or its link is not open");
+        }
+        // Dead letters stay on their node when its shards move to another one.
+        try (var scope = context.converters().newScope(() -> !canUseLink())) {
+            var converter = new InboundConverter(spec(), conversionContext(connection, scope));
+            try (RealmSessionTracker tracker = newSessionTracker(converter);
+                    InboundPublisher publisher = newPublisher(converter, tracker)) {
+                return replay(selectedIds, publisher);
+            }
+        } catch (InvalidExpressionException | ConfigException | ConnectorException e) {
+            throw new IOException(ErrorMessages.describe(e), e);
+        }
+    }
+
+    private int replay(Set<Long> selectedIds, InboundPublisher publisher) throws IOException {
         int replayed = 0;
         Throwable failure = null;
-        var selectedIds = new HashSet<>(selectDeadLetterIds(ids));
         List<DeadLetter> page = deadLetters.list(-1, REPLAY_PAGE_SIZE);
         while (!page.isEmpty() && !(failure instanceof TimeoutException)) {
             for (DeadLetter deadLetter : page) {
@@ -332,7 +355,7 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
                 if (selectedIds.contains(deadLetter.id())
                         && !(failure instanceof TimeoutException)) {
                     try {
-                        replay(deadLetter, publishers.getFirst());
+                        replay(deadLetter, publisher);
                         replayed += deadLetters.remove(List.of(deadLetter.id()));
                     } catch (CompletionException | IOException e) {
                         failure = ErrorMessages.unwrap(e);

@@ -495,7 +495,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         } else if (pending.isReplay) {
             giveBack(pending, new IOException(cause));
         } else if (!policy.isAtLeastOnce()) {
-            stats.recordError(cause);
+            stats.recordDrop(cause);
             stats.droppedAtMostOnce.increment();
             complete(pending);
         } else if (policy.retryLimit() > 0

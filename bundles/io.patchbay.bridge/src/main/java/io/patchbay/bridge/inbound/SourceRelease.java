@@ -100,7 +100,7 @@ public final class SourceRelease extends InboundMapping {
                 source = connection.drain(this, shard, spec().sourceOptions(), publisher);
                 activeSources = source.stream().toList();
                 source.ifPresent(publisher::setSource);
-                clearError();
+                onOpened();
                 while (canUseLink() && !source.map(Source::isDrained).orElse(true)) {
                     link.awaitSignal(POLL_NANOS);
                     requireAlive(activeSources, activePublishers);

@@ -61,6 +61,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
     private volatile int version;
 
     private volatile int openedVersion;
+    private volatile long openedAtNanos;
     private volatile @Nullable SupervisedConnection connection;
     private volatile String currentError = "not configured";
     private volatile boolean isClosed;
@@ -227,6 +228,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
             return isClosed || version != expectedVersion;
         }
         synchronized (this) {
+            openedAtNanos = System.nanoTime();
             openedVersion = expectedVersion;
             attemptedVersion = expectedVersion;
             connection = current;
@@ -365,23 +367,38 @@ public final class ConnectionSupervisor implements AutoCloseable {
         if (!isWorking()) {
             return Optional::empty;
         }
-        synchronized (this) {
-            LinkSpec formerSpec = spec;
-            BridgeConnector formerConnector = connector;
-            return () -> regression(formerSpec, formerConnector);
-        }
+        BooleanSupplier isReplaced = watchConnector();
+        return () ->
+                !isReplaced.getAsBoolean() || isWorking()
+                        ? Optional.empty()
+                        : Optional.of("link " + name + " no longer opens: " + currentError());
     }
 
-    private Optional<String> regression(
-            @Nullable LinkSpec formerSpec, @Nullable BridgeConnector formerConnector) {
-        synchronized (this) {
-            if (connector == formerConnector || !Objects.equals(spec, formerSpec) || isClosed) {
-                return Optional.empty();
+    /** Returns a test of whether the current connector, and nothing else, has been replaced. */
+    synchronized BooleanSupplier watchConnector() {
+        LinkSpec formerSpec = spec;
+        BridgeConnector formerConnector = connector;
+        return () -> {
+            synchronized (this) {
+                return connector != formerConnector
+                        && Objects.equals(spec, formerSpec)
+                        && !isClosed;
             }
-        }
-        return isWorking()
-                ? Optional.empty()
-                : Optional.of("link " + name + " no longer opens: " + currentError());
+        };
+    }
+
+    /** Identifies the latest connection without keeping the classes of its connector loaded. */
+    int openedVersion() {
+        return openedVersion;
+    }
+
+    /** Returns the age of the latest connection. */
+    long openNanos() {
+        return System.nanoTime() - openedAtNanos;
+    }
+
+    synchronized String bundleName() {
+        return connector == null ? "" : PluginGuard.bundleName(connector);
     }
 
     /** Returns why a configured link does not work. */
@@ -392,7 +409,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
             if (spec == null) {
                 return Optional.empty();
             }
-            bundle = connector == null ? "" : PluginGuard.bundleName(connector);
+            bundle = bundleName();
             ConnectorExecutor opening = executor;
             if (opening == null) {
                 kind = Failure.Kind.MISSING;

@@ -49,6 +49,7 @@ public abstract class RunningMapping implements AutoCloseable {
     public final ConnectionSupervisor link;
     public final MappingStats stats;
     public final DeadLetterQueue deadLetters;
+    public final MappingUpdateCheck updateCheck;
 
     /** Names the directory of the mapping, and its queue in the cluster. */
     public final String dataId;
@@ -84,6 +85,7 @@ public abstract class RunningMapping implements AutoCloseable {
         this.link = link;
         this.context = context;
         this.stats = stats;
+        this.updateCheck = new MappingUpdateCheck(this);
         this.dataId = context.data().attach(spec);
         this.converters = context.converters().newScope(() -> !canUseLink());
         this.ownsDeadLetters = shared == null;
@@ -219,8 +221,10 @@ public abstract class RunningMapping implements AutoCloseable {
         }
     }
 
-    protected final void clearError() {
+    /** Must be called when the sink or all sources have been opened. */
+    protected final void onOpened() {
         currentError = "";
+        updateCheck.onOpened();
     }
 
     private void awaitLinkChange() throws InterruptedException {
@@ -250,13 +254,19 @@ public abstract class RunningMapping implements AutoCloseable {
             return;
         }
         currentError = cause;
+        updateCheck.onFailure(e);
         stats.recordError(cause);
     }
 
     protected final ConversionContext conversionContext(SupervisedConnection connection) {
+        return conversionContext(connection, converters);
+    }
+
+    protected final ConversionContext conversionContext(
+            SupervisedConnection connection, ConverterRegistry.Scope scope) {
         var templates = TemplateContext.of(connection, context.broker());
         var loopDetector = new LoopDetector(context.origin(), spec.link());
-        return new ConversionContext(templates, loopDetector, context.formats(), stats, converters);
+        return new ConversionContext(templates, loopDetector, context.formats(), stats, scope);
     }
 
     /** Ends the current backoff delay, because a missing converter may have been installed. */

@@ -246,7 +246,7 @@ public final class OutboundMapping extends RunningMapping {
             Sink target = link.resolvingSecrets(sink, converter.secretHeaders());
             var dispatcher =
                     new OutboxDispatcher(currentOutbox, converter, target, policy, stats, failed);
-            clearError();
+            onOpened();
             dispatch(dispatcher, sink, currentOutbox, sinkName);
         } catch (IOException e) {
             // reopening an in-memory outbox would lose its events

@@ -352,7 +352,7 @@ final class OutboxDispatcher {
             stats.recordRetry(cause);
             item.queue.markForRetry(cause);
         } else {
-            stats.recordError(cause);
+            stats.recordDrop(cause);
             acknowledge(item, stats.droppedAtMostOnce);
         }
     }

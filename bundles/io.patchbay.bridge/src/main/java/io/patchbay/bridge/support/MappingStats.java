@@ -71,6 +71,9 @@ public final class MappingStats {
 
     private volatile String blockingError = "";
 
+    private volatile long deliveredAtLastError;
+    private volatile long deliveredAtLastDrop = -1;
+
     /**
      * An error message and its time.
      *
@@ -99,7 +102,24 @@ public final class MappingStats {
     }
 
     public void recordError(String cause) {
+        deliveredAtLastError = delivered.sum();
         lastError = new ErrorInfo(cause, System.currentTimeMillis());
+    }
+
+    /** Records the failure of an at-most-once delivery, which is not retried. */
+    public void recordDrop(String cause) {
+        recordError(cause);
+        deliveredAtLastDrop = delivered.sum();
+    }
+
+    /** Returns whether something has been delivered, and nothing has failed since. */
+    public boolean isDelivering() {
+        return delivered.sum() > deliveredAtLastError;
+    }
+
+    /** Returns whether nothing has been delivered since an at-most-once delivery failed. */
+    public boolean isDropping() {
+        return delivered.sum() == deliveredAtLastDrop;
     }
 
     /** Records a retriable failure. */

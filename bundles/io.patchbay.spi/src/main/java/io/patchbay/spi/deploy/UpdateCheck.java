@@ -50,9 +50,29 @@ public interface UpdateCheck {
          */
         Optional<String> regression();
 
+        /**
+         * Returns false while a regression could still appear soon, because the new version has not
+         * been used yet. The deployer then keeps polling, but accepts the update at its timeout.
+         */
+        default boolean isConclusive() {
+            return true;
+        }
+
         /** Returns a baseline that reports the first regression of the given ones. */
         static Baseline allOf(List<Baseline> baselines) {
-            return () -> baselines.stream().flatMap(each -> each.regression().stream()).findFirst();
+            return new Baseline() {
+                @Override
+                public Optional<String> regression() {
+                    return baselines.stream()
+                            .flatMap(each -> each.regression().stream())
+                            .findFirst();
+                }
+
+                @Override
+                public boolean isConclusive() {
+                    return baselines.stream().allMatch(Baseline::isConclusive);
+                }
+            };
         }
     }
 }
