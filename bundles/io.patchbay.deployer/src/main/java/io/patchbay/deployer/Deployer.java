@@ -89,7 +89,7 @@ final class Deployer implements StartupVerifier.Bundles {
     private final ProblemReporter problems = new ProblemReporter();
     private final ProblemReporter pluginProblems = new ProblemReporter();
     private final Semaphore wakeUp = new Semaphore(0);
-    private final Checkpoints checkpoints = new Checkpoints();
+    private final Checkpoints checkpoints;
     private final StartupVerifier verifier;
     private final Thread verification =
             Thread.ofPlatform().daemon().name("patchbay-verification").unstarted(this::verify);
@@ -135,6 +135,7 @@ final class Deployer implements StartupVerifier.Bundles {
         this.catalog = new FeatureCatalog(home);
         this.selection = new FeatureSelection(catalog, base);
         this.repository = new BundleRepository(base, catalog::jar);
+        this.checkpoints = new Checkpoints(base.resolve("data/bundles/checkpoints.json"));
         this.resolver = new BundleResolver(context);
         this.runner = new BundleRunner(context, resolver);
         this.inspector = inspector;
@@ -744,6 +745,11 @@ final class Deployer implements StartupVerifier.Bundles {
         while (!names.stream().allMatch(this::isSettled)) {
             wait();
         }
+    }
+
+    /** Blocks until the changes that are in progress have been accepted or rolled back. */
+    synchronized void awaitPendingChanges() throws InterruptedException {
+        awaitSettled(List.copyOf(pending.keySet()));
     }
 
     private boolean isSettled(String name) {

@@ -85,6 +85,7 @@ class DecodingRulesTest {
                 "AuditLogProcedures",
                 "BridgeSpecFile",
                 "BridgeSpecRepository",
+                "Checkpoints",
                 "DataCatalog",
                 "DeployState",
                 "Feature",
