@@ -1,5 +1,6 @@
 package io.patchbay.deployer;
 
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.json.InvalidJsonException;
@@ -27,9 +28,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Exchanges the list of running bundles with the other nodes, to find differences. Each message is
- * the sender's complete inventory: a JSON object with the version and checksum by symbolic name.
- * Other JSON values are left to newer releases. Thread-safe.
+ * Exchanges the list of running bundles with the other nodes, so that lasting differences become a
+ * problem without anyone asking. Each message is the sender's complete inventory: a JSON object
+ * with the version and checksum by symbolic name. Other JSON values are left to newer releases.
+ * Thread-safe.
  */
 final class ClusterInventory implements ClusterProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterInventory.class);
@@ -58,8 +60,8 @@ final class ClusterInventory implements ClusterProtocol {
         return channel;
     }
 
-    /** Sends the running bundles to the other nodes if they have changed. */
-    void update(List<BundleStatus> bundles) {
+    /** Returns the version and checksum of each running bundle. */
+    static Map<String, Object> of(List<BundleStatus> bundles) {
         var inventory = new TreeMap<String, Object>();
         for (BundleStatus bundle : bundles) {
             if (bundle.isRunning()) {
@@ -68,24 +70,37 @@ final class ClusterInventory implements ClusterProtocol {
                 inventory.put(bundle.name(), build);
             }
         }
+        return inventory;
+    }
+
+    /** Sends the running bundles to the other nodes if they have changed. */
+    void update(List<BundleStatus> bundles) {
+        Map<String, Object> inventory = of(bundles);
         if (!inventory.equals(local)) {
             local = inventory;
             channels.forEach(Channel::send);
         }
     }
 
+    /** Returns the latest inventory of each connected node. */
+    Map<String, Map<?, ?>> received() {
+        var inventories = new HashMap<String, Map<?, ?>>();
+        channels.forEach(channel -> inventories.put(channel.node, channel.inventory));
+        return inventories;
+    }
+
     /** Describes each node that has differed for {@link #GRACE}. Must be called periodically. */
     synchronized Map<String, String> lastingDifferences(long nowNanos) {
         var messages = new HashMap<String, String>();
-        for (Channel channel : channels) {
-            List<String> names = differingNames(List.of(local, channel.inventory));
+        for (var peer : received().entrySet()) {
+            List<String> names = differingNames(List.of(local, peer.getValue()));
             if (!names.isEmpty()) {
-                differingSince.putIfAbsent(channel.node, nowNanos);
+                differingSince.putIfAbsent(peer.getKey(), nowNanos);
                 String bundles =
                         names.size() > MAX_NAMED_BUNDLES
                                 ? names.size() + " bundles"
                                 : String.join(", ", names);
-                messages.put(channel.node, "differs from this node in " + bundles);
+                messages.put(peer.getKey(), "differs from this node in " + bundles);
             }
         }
         differingSince.keySet().retainAll(messages.keySet());
@@ -110,14 +125,9 @@ final class ClusterInventory implements ClusterProtocol {
      * Returns the compared nodes, the members whose bundles are unknown and, for each bundle that
      * differs, what each node runs.
      */
-    Map<String, Object> compare(String localNode, Set<String> peers) {
+    static Map<String, Object> compare(NodeResults results) {
         var inventories = new TreeMap<String, Map<?, ?>>();
-        inventories.put(localNode, local);
-        channels.forEach(channel -> inventories.put(channel.node, channel.inventory));
-        inventories.values().removeIf(Map::isEmpty);
-        var unanswered = new TreeSet<>(peers);
-        unanswered.add(localNode);
-        unanswered.removeAll(inventories.keySet());
+        results.byNode().forEach((node, bundles) -> inventories.put(node, bundles.asMap()));
         var differences = new ArrayList<Object>();
         for (String name : differingNames(inventories.values())) {
             var builds = new LinkedHashMap<String, Object>();
@@ -128,7 +138,7 @@ final class ClusterInventory implements ClusterProtocol {
                 "nodes",
                 List.copyOf(inventories.keySet()),
                 "unanswered_nodes",
-                List.copyOf(unanswered),
+                results.unanswered(),
                 "differences",
                 differences);
     }

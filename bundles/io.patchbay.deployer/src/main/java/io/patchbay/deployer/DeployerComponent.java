@@ -6,7 +6,6 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.framework.ComponentInspector;
-import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.ProblemKind;
@@ -32,11 +31,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -60,9 +57,6 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable ManagementEvents events;
-
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
-    private volatile @Nullable Cluster cluster;
 
     private final DeploymentLog log = new DeploymentLog(() -> events);
     private final ClusterInventory inventory = new ClusterInventory();
@@ -95,7 +89,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                         log,
                         this::timeout);
         deployer.setRequiredPlugins(settings.get().requiredPlugins());
-        var procedures = new DeployerProcedures(deployer, this::compareNodes, this::isApiEnabled);
+        var procedures = new DeployerProcedures(deployer, this::isApiEnabled);
         context.registerService(ManagementProcedures.class, procedures, null);
         context.registerService(ClusterProtocol.class, inventory, null);
         ConfigurationListener listener = event -> deployer.configurationChanged();
@@ -180,18 +174,6 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
         return settings.get().isApiEnabled();
     }
 
-    private Map<String, Object> compareNodes() {
-        Cluster current = cluster;
-        if (current == null) {
-            return inventory.compare("local", Set.of());
-        }
-        var peers = new HashSet<>(current.unreachableNodeNames());
-        current.reachableNodes().forEach(node -> peers.add(node.name()));
-        peers.addAll(
-                current.unreachableNodeNames()); // a node may have become unreachable meanwhile
-        return inventory.compare(current.self().name(), peers);
-    }
-
     @Override
     public boolean canHandle(File file) {
         return file.getName().endsWith(".jar") || file.getName().equals(FeatureSelection.FILE_NAME);
@@ -225,8 +207,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                 "name", bundle.name(),
                 "version", bundle.version(),
                 "state", BundleStatus.label(bundle.state()),
-                "provides", String.join(",", bundle.provides()),
-                "reason", bundle.reason()
+                "provides", String.join(",", bundle.provides())
             };
             sink.gauge(
                     "patchbay_bundle_info",

@@ -39,16 +39,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * The procedures {@code bondy.bundle.*} and {@code bondy.feature.*}. They change the same files
  * that an operator would edit, so the files remain the only source of truth.
  */
-record DeployerProcedures(
-        Deployer deployer,
-        Supplier<Map<String, Object>> clusterComparison,
-        BooleanSupplier isApiEnabled)
+record DeployerProcedures(Deployer deployer, BooleanSupplier isApiEnabled)
         implements ManagementProcedures {
 
     /** The bundles that carry a management call, which must be answered before they stop. */
@@ -167,10 +163,10 @@ record DeployerProcedures(
                         .route("POST /feature_checkpoints/{id}/restore")
                         .handledBy(blocking(this::restoreFeatures)),
                 onMaster("cluster.bundle.list", "Compare the bundles of the nodes")
-                        .replicated()
+                        .onEveryNode((call, results) -> ClusterInventory.compare(results))
                         .returns(COMPARISON)
                         .route("GET /cluster/bundles")
-                        .handledBy(blocking(call -> clusterComparison.get())),
+                        .handledBy(blocking(call -> ClusterInventory.of(deployer.status()))),
                 onMaster("feature.list", "List the features")
                         .onNode()
                         .returns(FEATURE.list())
@@ -303,7 +299,9 @@ record DeployerProcedures(
         deployer.checkpoints().beforeChange(call.stringKwarg(CHECKPOINT, ""), state);
     }
 
-    private Object createCheckpoint(ManagementCall call) throws IOException {
+    private Object createCheckpoint(ManagementCall call) throws IOException, InterruptedException {
+        // The jar of an interrupted command must not be saved as good while it is being judged.
+        deployer.awaitPendingChanges();
         String name = call.stringKwarg("bundle", "");
         return deployer.edit(
                 (repository, features) -> {

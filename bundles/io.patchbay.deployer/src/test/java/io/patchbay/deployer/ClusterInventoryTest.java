@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.NodeResults;
 import io.patchbay.json.Json;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.UnknownData;
@@ -11,13 +13,14 @@ import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testsupport.ClusterCodecContract;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.testsupport.RecordingPeer;
+import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 class ClusterInventoryTest extends ClusterCodecContract {
@@ -54,7 +57,6 @@ class ClusterInventoryTest extends ClusterCodecContract {
         return Map.of("inventory", peer.received().getFirst());
     }
 
-    /** Returns the bundle of the other node, which is reported because it differs. */
     @Override
     protected Optional<byte[]> reencode(byte[] message, Consumer<UnknownData> onSkipped) {
         var inventory = new ClusterInventory();
@@ -62,11 +64,9 @@ class ClusterInventoryTest extends ClusterCodecContract {
         channel.other().sendLater(message);
         loop.runUntilIdle();
         channel.skipped().forEach(onSkipped);
-        return ((List<?>) inventory.compare("n1", Set.of()).get("differences"))
-                .stream()
-                        .findFirst()
-                        .map(difference -> (Map<?, ?>) ((Map<?, ?>) difference).get("nodes"))
-                        .map(builds -> Json.write(Map.of("a", builds.get("n2"))));
+        return Optional.of(inventory.received().get("n2"))
+                .filter(bundles -> !bundles.isEmpty())
+                .map(Json::write);
     }
 
     @Override
@@ -100,10 +100,10 @@ class ClusterInventoryTest extends ClusterCodecContract {
 
     @Test
     void namesMembersWithoutInventory() {
-        var inventory = new ClusterInventory();
-        connect(inventory, "1.0.0", new RecordingPeer());
+        var results = new NodeResults("n1", new TreeMap<>(), new TreeMap<>());
+        results.failures().put("n2", ManagementError.exception(WampError.UNAVAILABLE, "down"));
 
-        assertThat(inventory.compare("n1", Set.of("n2", "n3")))
-                .containsEntry("unanswered_nodes", List.of("n2", "n3"));
+        assertThat(ClusterInventory.compare(results))
+                .containsEntry("unanswered_nodes", List.of("n2"));
     }
 }

@@ -614,7 +614,9 @@ class DeploymentIT {
 
     private void assertRuns(String version, RouterProcess... nodes) throws Exception {
         for (RouterProcess node : nodes) {
-            assertThat(node.get("/metrics").body()).contains(name + ":" + version);
+            assertThat(node.get("/metrics").body())
+                    .contains(name + ":" + version)
+                    .doesNotContainPattern("patchbay_bundle_info.*reason=");
             assertThat(node.deployed(name + "-3.0.0")).doesNotExist();
         }
     }
