@@ -37,7 +37,7 @@ async function restore(checkpoints, changed, report) {
       failures.push(`Failed to restore node ${node}: ${error.message}`);
     }
   }
-  return failures.join('; ') || 'All changes were undone.';
+  return failures.join('; ');
 }
 
 /**
@@ -50,7 +50,12 @@ async function restore(checkpoints, changed, report) {
 export async function rollOut({ subject, bundle, select = (all) => all, send }, report) {
   const checkpoints = `/${subject}_checkpoints`;
   const all = [];
-  for (const node of await memberNames()) {
+  const { nodes, unanswered_nodes: unanswered, differences } = await api.get('/cluster/bundles');
+  if (unanswered.length) {
+    throw failure(unanswered[0], new Error('it did not answer'), 'No node was changed.');
+  }
+  const undone = differences.length ? 'Its changes were undone, but the nodes differed before it.' : 'All changes were undone.';
+  for (const node of nodes) {
     try {
       all.push({ ...await api.post(checkpoints, undefined, { node, bundle }), node });
       report(node, 'unchanged');
@@ -66,9 +71,13 @@ export async function rollOut({ subject, bundle, select = (all) => all, send }, 
     try {
       result = await send({ node: step.node, checkpoint: step.id });
     } catch (error) {
-      throw failure(step.node, error, await restore(checkpoints, changed, report));
+      throw failure(step.node, error, await restore(checkpoints, changed, report) || undone);
     }
     report(step.node, 'done');
+  }
+  const joined = (await memberNames()).find((node) => !nodes.includes(node));
+  if (joined) {
+    throw failure(joined, new Error('it joined during the rollout'), 'The other nodes were changed. Repeat the rollout.');
   }
   return result;
 }

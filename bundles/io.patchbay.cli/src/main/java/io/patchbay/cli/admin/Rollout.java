@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Applies a change to one node after the other, and undoes it at the first failure. The nodes judge
@@ -39,6 +40,8 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
     private record Checkpoint(
             String node, String id, String running, String previous, boolean isDeployed) {}
 
+    private record Comparison(List<String> nodes, List<String> unanswered, boolean differs) {}
+
     /**
      * Sends a request to each node that needs it, and returns the results by node.
      *
@@ -47,7 +50,14 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
      */
     Map<String, @Nullable Object> run(
             String bundle, String method, String path, @Nullable Object body) throws IOException {
-        List<Checkpoint> steps = select(bundle, prepare(bundle));
+        Comparison before = compare();
+        if (!before.unanswered.isEmpty()) {
+            throw failure(
+                    before.unanswered.getFirst(),
+                    CommandException.failure("it did not answer"),
+                    "No node was changed.");
+        }
+        List<Checkpoint> steps = select(bundle, prepare(bundle, before.nodes));
         var results = new LinkedHashMap<String, @Nullable Object>();
         for (int i = 0; i < steps.size(); i++) {
             Checkpoint step = steps.get(i);
@@ -62,19 +72,36 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
             } catch (CommandException e) {
                 progress.accept(step.node + ": failed");
                 // The failed node may have a rejected jar, or only its answer may have been lost.
-                throw failure(step.node, e, restore(steps.subList(0, i + 1).reversed()));
+                throw failure(step.node, e, restore(steps.subList(0, i + 1).reversed(), before));
             }
             progress.accept(step.node + ": done");
+        }
+        Comparison after = compare();
+        for (String node :
+                Stream.concat(after.nodes.stream(), after.unanswered.stream()).toList()) {
+            if (!before.nodes.contains(node)) {
+                throw failure(
+                        node,
+                        CommandException.failure("it joined during the rollout"),
+                        "The other nodes were changed. Repeat the command.");
+            }
         }
         return results;
     }
 
-    private List<Checkpoint> prepare(String bundle) throws IOException {
+    private Comparison compare() throws IOException {
         Object cluster = client.send("GET", "/cluster/bundles", null);
-        var nodes = new TreeSet<String>();
-        for (String member : List.of("nodes", "unanswered_nodes")) {
-            Values.array(Values.get(cluster, member)).forEach(node -> nodes.add(Values.text(node)));
-        }
+        return new Comparison(
+                names(cluster, "nodes"),
+                names(cluster, "unanswered_nodes"),
+                !Values.array(Values.get(cluster, "differences")).isEmpty());
+    }
+
+    private static List<String> names(@Nullable Object cluster, String member) {
+        return Values.array(Values.get(cluster, member)).stream().map(Values::text).toList();
+    }
+
+    private List<Checkpoint> prepare(String bundle, List<String> nodes) throws IOException {
         var checkpoints = new ArrayList<Checkpoint>();
         String path = checkpointsPath() + (bundle.isEmpty() ? "" : "?bundle=" + encode(bundle));
         for (String node : nodes) {
@@ -123,7 +150,7 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
         return targets.first();
     }
 
-    private String restore(List<Checkpoint> changed) throws IOException {
+    private String restore(List<Checkpoint> changed, Comparison before) throws IOException {
         var failures = new ArrayList<String>();
         for (Checkpoint step : changed) {
             try {
@@ -135,6 +162,11 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
             } catch (CommandException e) {
                 failures.add("Failed to restore node " + step.node + ": " + e.getMessage());
             }
+        }
+        if (failures.isEmpty() && before.differs) {
+            // An interrupted command may have changed nodes, which this one cannot restore.
+            return "This command's changes were undone, but the nodes differed before it;"
+                    + " see 'patchbay bundle diff'.";
         }
         return failures.isEmpty()
                 ? "All changes were undone."

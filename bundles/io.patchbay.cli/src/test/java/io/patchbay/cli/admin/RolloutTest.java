@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.cli.command.CommandException;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,13 +18,22 @@ import java.util.Map;
 class RolloutTest {
     private final List<String> requests = new ArrayList<>();
     private List<String> failing = List.of();
+    private List<String> unanswered = List.of();
+    private List<String> joined = List.of();
+    private List<String> differences = List.of();
 
     /** The running and the previous version of each node. */
     private String[] versions = {"2/1", "2/1", "2/1"};
 
     private Object send(String method, String path, Object body) {
         if (path.equals("/cluster/bundles")) {
-            return Map.of("nodes", List.of("0", "1"), "unanswered_nodes", List.of("2"));
+            return Map.of(
+                    "nodes",
+                    List.of("0", "1", "2"),
+                    "unanswered_nodes",
+                    requests.isEmpty() ? unanswered : joined,
+                    "differences",
+                    differences);
         }
         String node = path.replaceAll(".*node=(.).*", "$1");
         String step = "prepare";
@@ -101,5 +111,33 @@ class RolloutTest {
 
         assertThatThrownBy(() -> run(kind)).isInstanceOf(CommandException.class);
         assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void changesNothingUnlessAllNodesAnswer() {
+        unanswered = List.of("3");
+
+        assertThatThrownBy(() -> run(Rollout.Kind.INSTALL))
+                .hasMessageEndingWith("node 3: it did not answer");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void failsIfNodeJoinedMeanwhile() {
+        joined = List.of("3");
+
+        assertThatThrownBy(() -> run(Rollout.Kind.INSTALL))
+                .hasMessageContaining("node 3: it joined");
+    }
+
+    @Test
+    void doesNotClaimToUndoInterruptedCommand() {
+        differences = List.of("a");
+        failing = List.of("change1");
+
+        assertThatThrownBy(() -> run(Rollout.Kind.INSTALL))
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        e -> assertThat(e.hint()).contains("differed before"));
     }
 }
