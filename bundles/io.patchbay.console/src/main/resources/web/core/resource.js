@@ -49,13 +49,16 @@ export class PagedList extends Resource {
   /**
    * @param fetchPage receives the query parameters limit, after and search
    * @param cursorKey the property of a row after which the next page starts
+   * @param hasLargeRows whether the router also limits a page in bytes, so that a short one need not be the last
    */
-  constructor(fetchPage, cursorKey, search = '') {
+  constructor(fetchPage, cursorKey, search = '', { hasLargeRows = false } = {}) {
     super(async () => {
       const { cursors } = this;
       const query = { limit: PAGE_SIZE + 1, after: cursors.at(-1), search: this.search || null };
       const rows = await fetchPage(query);
-      return { rows: rows.slice(0, PAGE_SIZE), hasNext: rows.length > PAGE_SIZE, cursors };
+      const hasNext = rows.length > PAGE_SIZE || (hasLargeRows && rows.length > 0
+        && (await fetchPage({ ...query, limit: 1, after: rows.at(-1)[cursorKey] })).length > 0);
+      return { rows: rows.slice(0, PAGE_SIZE), hasNext, cursors };
     });
     this.search = search;
     this.cursors = [];

@@ -167,7 +167,7 @@ export const mappingPage = {
       const [definition, state] = await Promise.all([api.get(path`/bridges/${name}`), api.get(path`/bridges/${name}/status`, { node: '*' })]);
       return { definition, state };
     });
-    const deadLetters = new PagedList((query) => api.get(path`/bridges/${name}/dead_letters`, query), 'id');
+    const deadLetters = new PagedList((query) => api.get(path`/bridges/${name}/dead_letters`, query), 'id', '', { hasLargeRows: true });
     const spec = {
       key: (letter) => letter.id,
       columns: [
