@@ -12,14 +12,10 @@ import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,50 +24,17 @@ import java.util.stream.Stream;
  * results of all nodes. Thread-safe, but scans can be slow and must not run on an event loop.
  */
 record LocalRegistryQueries(Realm realm) {
-    static final Uri CALLEES = Uri.of("bondy.registration.callee.list");
-    static final Uri REGISTRATIONS = Uri.of("bondy.registration.callee.get");
+    /** The node query with which a meta procedure finds a subscription of another node. */
+    static final Uri GET_SUBSCRIPTIONS = Uri.of("bondy.subscription.get");
 
     static final Long ANY = 0L;
 
-    /** Returns the inter-node query handlers, each of which responds with a list. */
-    Map<Uri, MetaProcedure> nodeQueries() {
-        var queries = new HashMap<Uri, MetaProcedure>();
-        queries.put(
-                CALLEES,
-                async(call -> callees(call.required(0, "procedure"), call.id(1, "limit"))));
-        queries.put(
-                REGISTRATIONS,
-                async(call -> registrations(call.id(0, "session"), call.id(1, "limit"))));
-        for (RegistryKind kind : RegistryKind.values()) {
-            queries.put(
-                    kind.listQuery,
-                    async(
-                            call ->
-                                    encode(
-                                            list(
-                                                    kind,
-                                                    PageRequest.of(call),
-                                                    call.string(0, "search")))));
-            queries.put(
-                    kind.getQuery,
-                    call -> call.respondWith(encode(get(kind, call.list(0, "ids")))));
-            queries.put(kind.summaryQuery, async(call -> List.of(summary(kind, false).encode())));
-        }
-        return queries;
+    void getSubscriptions(MetaCall call) {
+        call.respondWith(encode(get(RegistryKind.SUBSCRIPTION, call.list(0, "ids"))));
     }
 
-    private static List<?> encode(List<EntryReport> reports) {
+    static List<?> encode(List<EntryReport> reports) {
         return reports.stream().map(EntryReport::encode).toList();
-    }
-
-    /**
-     * Runs a query off the event loop. If it fails, no response is sent and the requesting node
-     * times out.
-     */
-    static MetaProcedure async(Function<MetaCall, List<?>> query) {
-        return call ->
-                CompletableFuture.supplyAsync(() -> query.apply(call))
-                        .thenAcceptAsync(call::respondWith, call.caller().loop());
     }
 
     /**
@@ -145,15 +108,17 @@ record LocalRegistryQueries(Realm realm) {
      * Counts the local sessions of all entries, but only those entries that no other node counts.
      *
      * @param isRequester whether this node adds up the summaries
+     * @param isOnlyNode whether no other node is asked
      */
-    RegistrySummary summary(RegistryKind kind, boolean isRequester) {
+    RegistrySummary summary(RegistryKind kind, boolean isRequester, boolean isOnlyNode) {
         var summary = new RegistrySummary();
         kind.registry(realm).stream()
                 .filter(LocalRegistryQueries::isVisible)
                 .forEach(
                         entry ->
                                 summary.add(
-                                        report(entry), isCountedHere(kind, entry, isRequester)));
+                                        report(entry),
+                                        isOnlyNode || isCountedHere(kind, entry, isRequester)));
         return summary;
     }
 

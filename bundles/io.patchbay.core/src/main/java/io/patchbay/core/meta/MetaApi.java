@@ -45,7 +45,9 @@ public final class MetaApi implements RealmMetaApi {
     public MetaApi(Realm realm) {
         this.realm = realm;
         this.testaments = new Testaments(realm);
-        nodeQueries.putAll(new LocalRegistryQueries(realm).nodeQueries());
+        nodeQueries.put(
+                LocalRegistryQueries.GET_SUBSCRIPTIONS,
+                new LocalRegistryQueries(realm)::getSubscriptions);
 
         nodeQueries.put(Testaments.REPLICATE, testaments::storeReplica);
         add(Feature.SESSION_META_API, "wamp.session.", new SessionProcedures(realm).byName());

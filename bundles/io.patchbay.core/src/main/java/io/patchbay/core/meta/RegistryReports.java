@@ -1,145 +1,128 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementOperation;
+import io.patchbay.api.management.NodeResults;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Ids;
-import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.Uri;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Builds the management API's details and summaries of a realm's registrations, callees and
- * subscriptions. Thread-safe.
+ * subscriptions: the part of this node, and the result from the parts of all nodes. Thread-safe.
  */
-record RegistryReports(Realm realm, ManagementCall call, RouterSession caller) {
+record RegistryReports(Realm realm, ManagementCall call) {
     private static final String PROCEDURE = "procedure";
 
-    /** The entries that were found, and the responses of the other nodes. */
-    private record Entries(List<Map<String, Object>> details, ScatterGather remote) {}
-
-    CompletionStage<Payload> registrations() {
-        return list(RegistryKind.REGISTRATION);
-    }
-
-    CompletionStage<Payload> registration() {
-        return get(RegistryKind.REGISTRATION, call.idArg("registration"));
-    }
-
-    CompletionStage<Payload> subscriptions() {
-        return list(RegistryKind.SUBSCRIPTION);
-    }
-
-    CompletionStage<Payload> subscription() {
-        return get(RegistryKind.SUBSCRIPTION, call.idArg("subscription"));
-    }
-
-    /** Counts callees and registrations, the latter also by match and invocation policy. */
-    CompletionStage<Payload> registrationSummary() {
-        return summary(RegistryKind.REGISTRATION);
-    }
-
-    /** Counts subscribers and subscriptions, the latter also by match policy. */
-    CompletionStage<Payload> subscriptionSummary() {
-        return summary(RegistryKind.SUBSCRIPTION);
-    }
-
-    /** Lists the callees on all nodes, optionally filtered by procedure URI or registration ID. */
-    CompletionStage<Payload> callees() {
-        if (call.arguments().get(PROCEDURE) instanceof Long) {
-            long id = call.idArg(PROCEDURE);
-            CompletionStage<Payload> callees = callees(id);
-            return get(RegistryKind.REGISTRATION, id).thenCompose(exists -> callees);
-        }
-        return callees(call.has(PROCEDURE) ? call.stringArg(PROCEDURE) : LocalRegistryQueries.ANY);
-    }
-
-    private CompletionStage<Payload> callees(Object procedure) {
-        long limit = call.limit();
-        List<Long> local = local().callees(procedure, limit);
-        Function<ScatterGather, Payload> merge =
-                remote -> {
-                    Stream<Long> ids = remote.appendTo(local).distinct().limit(limit);
-                    List<?> callees = ids.map(id -> Map.of("session_id", id)).toList();
-                    return remote.withUnansweredNodes(call.listResult(callees));
-                };
-        return queryPeers(LocalRegistryQueries.CALLEES, procedure, limit).thenApply(merge);
-    }
-
-    /** Returns a callee session and its registrations, searching all nodes. */
-    CompletionStage<Payload> callee() {
-        long id = call.idArg("session");
-        long limit = call.limit();
-        List<Long> local = local().registrations(id, limit);
-        return local.isEmpty()
-                ? queryPeers(LocalRegistryQueries.REGISTRATIONS, id, limit)
-                        .thenCompose(remote -> callee(id, remote))
-                : callee(id, local);
-    }
-
-    private CompletionStage<Payload> callee(long id, ScatterGather remote) {
-        List<Long> registrations = remote.appendTo(List.of()).toList();
-        if (registrations.isEmpty()) {
-            throw remote.sessionNotFound(id);
-        }
-        return callee(id, registrations);
-    }
-
-    private CompletionStage<Payload> callee(long id, List<Long> registrations) {
-        return find(RegistryKind.REGISTRATION, registrations)
-                .thenApply(
-                        found ->
-                                Payload.of(
-                                        Map.of("session_id", id, "registrations", found.details)));
+    List<?> page(RegistryKind kind) {
+        var page = new PageRequest(call.limit(), call.longKwarg("after", Ids.MAX, 0));
+        return LocalRegistryQueries.encode(
+                local().list(kind, page, call.stringKwarg("search", "")));
     }
 
     /** Merges the first page of each node into one page in ascending ID order. */
-    private CompletionStage<Payload> list(RegistryKind kind) {
-        var page = new PageRequest(call.limit(), call.longKwarg("after", Ids.MAX, 0));
-        String search = call.stringKwarg("search", "");
-        List<EntryReport> local = local().list(kind, page, search);
-        var query =
-                Payload.of(
-                        List.of(search),
-                        Map.of("after", page.after(), "limit", (long) page.limit()));
-        return ScatterGather.query(caller, realm, kind.listQuery, query)
-                .thenApply(
-                        remote ->
-                                remote.withUnansweredNodes(
-                                        call.listResult(merge(kind, local, remote, page.limit()))));
+    Object mergePages(RegistryKind kind, NodeResults results) {
+        return requireOnePage(merge(kind, results));
     }
 
-    private CompletionStage<Payload> get(RegistryKind kind, long id) {
-        return find(kind, List.of(id))
-                .thenApply(
-                        found -> {
-                            if (found.details.isEmpty()) {
-                                throw found.remote.notFound(kind.entryName, id);
-                            }
-                            return found.remote.withUnansweredNodes(
-                                    Payload.of(found.details.getFirst()));
-                        });
+    List<?> entry(RegistryKind kind) {
+        return LocalRegistryQueries.encode(local().get(kind, List.of(call.idArg(kind.entryName))));
     }
 
-    private CompletionStage<Entries> find(RegistryKind kind, List<Long> ids) {
-        List<EntryReport> local = local().get(kind, ids);
-        return queryPeers(kind.getQuery, ids)
-                .thenApply(remote -> new Entries(merge(kind, local, remote, ids.size()), remote));
+    Object mergeEntry(RegistryKind kind, NodeResults results) {
+        return merge(kind, results).stream()
+                .findFirst()
+                .orElseThrow(() -> notFound(kind.entryName, call.idArg(kind.entryName), results));
     }
 
-    private List<Map<String, Object>> merge(
-            RegistryKind kind, List<EntryReport> local, ScatterGather remote, int limit) {
+    /** Lists the callees, optionally filtered by procedure URI or registration ID. */
+    List<Long> callees() {
+        if (call.arguments().get(PROCEDURE) instanceof Long) {
+            return local().callees(call.idArg(PROCEDURE), call.limit());
+        }
+        return local().callees(
+                        call.has(PROCEDURE) ? call.stringArg(PROCEDURE) : LocalRegistryQueries.ANY,
+                        call.limit());
+    }
+
+    Object mergeCallees(NodeResults results) {
+        List<?> callees =
+                items(results)
+                        .distinct()
+                        .limit(call.limit())
+                        .map(id -> Map.of("session_id", id))
+                        .toList();
+        if (callees.isEmpty() && call.arguments().get(PROCEDURE) instanceof Long id) {
+            throw notFound("registration", id, results);
+        }
+        return requireOnePage(callees);
+    }
+
+    /** Lists the registrations of a callee. */
+    List<?> callee() {
+        List<Long> ids = local().registrations(call.idArg("session"), call.limit());
+        return LocalRegistryQueries.encode(local().get(RegistryKind.REGISTRATION, ids));
+    }
+
+    Object mergeCallee(NodeResults results) {
+        long id = call.idArg("session");
+        List<?> registrations = merge(RegistryKind.REGISTRATION, results);
+        if (registrations.isEmpty()) {
+            throw notFound("session", id, results);
+        }
+        return Map.of("session_id", id, "registrations", registrations);
+    }
+
+    /**
+     * Counts the entries and their sessions.
+     *
+     * @param isRequester whether the caller is connected to this node
+     */
+    Object summary(RegistryKind kind, boolean isRequester) {
+        String node = call.stringKwarg(ManagementOperation.NODE, ManagementOperation.ALL_NODES);
+        return local().summary(kind, isRequester, !node.equals(ManagementOperation.ALL_NODES))
+                .encode();
+    }
+
+    static Object mergeSummaries(RegistryKind kind, NodeResults results) {
+        var summary = new RegistrySummary();
+        results.values().values().forEach(summary::addEncoded);
+        return summary.toResult(kind);
+    }
+
+    private Object requireOnePage(List<?> entries) {
+        return call.listResult(entries).values().args().getFirst();
+    }
+
+    private static Stream<?> items(NodeResults results) {
+        return results.values().values().stream().flatMap(list -> ((List<?>) list).stream());
+    }
+
+    private static WampException notFound(String type, long id, NodeResults results) {
+        String text =
+                results.unanswered().isEmpty()
+                        ? "there is no " + type + " " + id
+                        : "%s %d was not found, but nodes %s did not respond"
+                                .formatted(type, id, results.unanswered());
+        return ManagementError.exception(ManagementError.NOT_FOUND, text, type);
+    }
+
+    private List<Map<String, Object>> merge(RegistryKind kind, NodeResults results) {
         var byId = new TreeMap<Long, EntryReport>();
-        Stream.concat(local.stream(), remote.values().map(EntryReport::decode))
+        items(results)
+                .map(EntryReport::decode)
                 .forEach(report -> byId.merge(report.id(), report, EntryReport::plus));
-        return byId.values().stream().limit(limit).map(report -> details(kind, report)).toList();
+        return byId.values().stream()
+                .limit(call.limit())
+                .map(report -> details(kind, report))
+                .toList();
     }
 
     private Map<String, Object> details(RegistryKind kind, EntryReport entry) {
@@ -174,21 +157,7 @@ record RegistryReports(Realm realm, ManagementCall call, RouterSession caller) {
         return details;
     }
 
-    private CompletionStage<Payload> summary(RegistryKind kind) {
-        RegistrySummary summary = local().summary(kind, true);
-        return queryPeers(kind.summaryQuery)
-                .thenApply(
-                        remote -> {
-                            remote.values().forEach(summary::addEncoded);
-                            return remote.withUnansweredNodes(Payload.of(summary.toResult(kind)));
-                        });
-    }
-
     private LocalRegistryQueries local() {
         return new LocalRegistryQueries(realm);
-    }
-
-    private CompletionStage<ScatterGather> queryPeers(Uri procedure, Object... arguments) {
-        return ScatterGather.query(caller, realm, procedure, Payload.of(arguments));
     }
 }

@@ -32,6 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -124,46 +125,70 @@ public final class RoutingProcedures implements ManagementProcedures {
                         .route("GET /realms/{realm}/quota_usage")
                         .answers(this::quotaUsage),
                 inRealm("registration.list", "List the registrations", LIMIT, after, SEARCH)
-                        .replicated()
+                        .onEveryNode(
+                                (call, results) ->
+                                        views(call).mergePages(RegistryKind.REGISTRATION, results))
                         .returns(REGISTRATION.list())
                         .route("GET /realms/{realm}/registrations")
-                        .handledBy(call -> views(call).registrations()),
+                        .answers(call -> views(call).page(RegistryKind.REGISTRATION)),
                 inRealm("registration.get", "Get a registration", registration)
-                        .replicated()
+                        .onEveryNode(
+                                (call, results) ->
+                                        views(call).mergeEntry(RegistryKind.REGISTRATION, results))
                         .returns(REGISTRATION)
                         .route("GET /realms/{realm}/registrations/{registration}")
-                        .handledBy(call -> views(call).registration()),
+                        .answers(call -> views(call).entry(RegistryKind.REGISTRATION)),
                 inRealm("registration.summary", "Count the registrations")
-                        .replicated()
+                        .onEveryNode(
+                                (call, results) ->
+                                        RegistryReports.mergeSummaries(
+                                                RegistryKind.REGISTRATION, results))
                         .returns(REGISTRATION_SUMMARY)
                         .route("GET /realms/{realm}/registrations_summary")
-                        .handledBy(call -> views(call).registrationSummary()),
+                        .answers(
+                                call ->
+                                        views(call)
+                                                .summary(
+                                                        RegistryKind.REGISTRATION,
+                                                        findCaller(call).isPresent())),
                 inRealm("registration.callee.list", "List the callees", procedure, LIMIT)
-                        .replicated()
+                        .onEveryNode((call, results) -> views(call).mergeCallees(results))
                         .returns(CALLEE.list())
                         .route("GET /realms/{realm}/callees")
                         .route("GET /realms/{realm}/registrations/{registration}/callees")
-                        .handledBy(call -> views(call).callees()),
+                        .answers(call -> views(call).callees()),
                 inRealm("registration.callee.get", "Get a callee's registrations", session, LIMIT)
-                        .replicated()
+                        .onEveryNode((call, results) -> views(call).mergeCallee(results))
                         .returns(CALLEE)
                         .route("GET /realms/{realm}/callees/{session}")
-                        .handledBy(call -> views(call).callee()),
+                        .answers(call -> views(call).callee()),
                 inRealm("subscription.list", "List the subscriptions", LIMIT, after, SEARCH)
-                        .replicated()
+                        .onEveryNode(
+                                (call, results) ->
+                                        views(call).mergePages(RegistryKind.SUBSCRIPTION, results))
                         .returns(SUBSCRIPTION.list())
                         .route("GET /realms/{realm}/subscriptions")
-                        .handledBy(call -> views(call).subscriptions()),
+                        .answers(call -> views(call).page(RegistryKind.SUBSCRIPTION)),
                 inRealm("subscription.get", "Get a subscription", subscription)
-                        .replicated()
+                        .onEveryNode(
+                                (call, results) ->
+                                        views(call).mergeEntry(RegistryKind.SUBSCRIPTION, results))
                         .returns(SUBSCRIPTION)
                         .route("GET /realms/{realm}/subscriptions/{subscription}")
-                        .handledBy(call -> views(call).subscription()),
+                        .answers(call -> views(call).entry(RegistryKind.SUBSCRIPTION)),
                 inRealm("subscription.summary", "Count the subscriptions")
-                        .replicated()
+                        .onEveryNode(
+                                (call, results) ->
+                                        RegistryReports.mergeSummaries(
+                                                RegistryKind.SUBSCRIPTION, results))
                         .returns(SUBSCRIPTION_SUMMARY)
                         .route("GET /realms/{realm}/subscriptions_summary")
-                        .handledBy(call -> views(call).subscriptionSummary()));
+                        .answers(
+                                call ->
+                                        views(call)
+                                                .summary(
+                                                        RegistryKind.SUBSCRIPTION,
+                                                        findCaller(call).isPresent())));
     }
 
     private static Schema registryEntry(String name) {
@@ -182,7 +207,7 @@ public final class RoutingProcedures implements ManagementProcedures {
     }
 
     private RegistryReports views(ManagementCall call) {
-        return new RegistryReports(realm(call), call, caller(call));
+        return new RegistryReports(realm(call), call);
     }
 
     private LocalSessionQueries sessions(ManagementCall call) {
@@ -198,9 +223,12 @@ public final class RoutingProcedures implements ManagementProcedures {
         return realm;
     }
 
+    private Optional<RouterSession> findCaller(ManagementCall call) {
+        return realms.find(call.caller().realm()).map(realm -> realm.session(call.caller().id()));
+    }
+
     private RouterSession caller(ManagementCall call) {
-        Realm realm = realms.find(call.caller().realm()).orElse(null);
-        RouterSession session = realm == null ? null : realm.session(call.caller().id());
+        RouterSession session = findCaller(call).orElse(null);
         if (session == null) {
             throw ManagementError.exception(
                     ManagementError.NOT_IN_SESSION, "the caller's session has ended");

@@ -1,8 +1,6 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.NodeResults;
-import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RemoteRealm;
@@ -24,17 +22,15 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Sends a request to all peers and gathers their responses until a timeout. Confined to the
- * caller's event loop until it completes, and read-only afterwards.
+ * Sends a request of the WAMP meta API to all peers and gathers their responses until a timeout.
+ * Confined to the caller's event loop until it completes, and read-only afterwards.
  */
 final class ScatterGather {
     private static final Logger LOG = LoggerFactory.getLogger(ScatterGather.class);
@@ -56,7 +52,6 @@ final class ScatterGather {
     private final @Nullable MergeStrategy strategy; // null for a query
     private final Consumer<ScatterGather> onComplete;
     private final List<String> pendingNodes = new ArrayList<>();
-    private final List<String> failedNodes = new ArrayList<>();
 
     /** The nodes that could not be asked, although their sessions still count. */
     private final List<String> unreachableNodes = new ArrayList<>();
@@ -88,7 +83,7 @@ final class ScatterGather {
      * Sends an internal query, to which each peer responds with a list. The stage completes
      * immediately if there are no peers. Thread-safe.
      */
-    static CompletionStage<ScatterGather> query(
+    private static CompletionStage<ScatterGather> query(
             RouterSession caller, Realm realm, Uri procedure, Payload arguments) {
         var completion = new CompletableFuture<ScatterGather>();
         var gather =
@@ -189,7 +184,6 @@ final class ScatterGather {
                 unreachableNodes.clear();
             }
         } else if (response instanceof Message.Error error) {
-            failedNodes.add(node);
             if (errorResponse == null || NOT_FOUND_ERRORS.contains(errorResponse.error())) {
                 errorResponse = error;
             }
@@ -209,7 +203,6 @@ final class ScatterGather {
                 results.add(result.detach());
             }
         } catch (DecodeLimitException e) {
-            failedNodes.add(node);
             errorResponse = exhausted(1);
         }
     }
@@ -284,55 +277,8 @@ final class ScatterGather {
         }
     }
 
-    private static List<Long> numbers(List<?> response) {
-        return response.stream().map(number -> ((Number) number).longValue()).toList();
-    }
-
     /** Returns the concatenated results, in unspecified node order. */
     Stream<?> values() {
         return lists.stream().flatMap(List::stream);
-    }
-
-    /** Returns each node's result as a list of numbers, in unspecified node order. */
-    List<List<Long>> numericResults() {
-        return lists.stream().map(ScatterGather::numbers).toList();
-    }
-
-    /** Returns the local results followed by the remote ones. */
-    Stream<Long> appendTo(List<Long> localResults) {
-        return Stream.concat(Stream.of(localResults), numericResults().stream())
-                .flatMap(List::stream);
-    }
-
-    /** Returns the sorted names of the nodes that were unreachable, timed out or failed. */
-    Set<String> unansweredNodes() {
-        var nodes = new TreeSet<>(pendingNodes);
-        nodes.addAll(failedNodes);
-        nodes.addAll(unreachableNodes);
-        return nodes;
-    }
-
-    /** Returns the error for a session that no node has reported. */
-    WampException sessionNotFound(long id) {
-        return notFound("session", id);
-    }
-
-    /** Returns the error for an object that no node has reported. */
-    WampException notFound(String type, long id) {
-        Set<String> nodes = unansweredNodes();
-        String text =
-                nodes.isEmpty()
-                        ? "there is no " + type + " " + id
-                        : "%s %d was not found, but nodes %s did not respond"
-                                .formatted(type, id, nodes);
-        return ManagementError.exception(ManagementError.NOT_FOUND, text, type);
-    }
-
-    /** Adds the names of any nodes without a result to the response's keyword arguments. */
-    Payload withUnansweredNodes(Payload response) {
-        List<String> nodes = List.copyOf(unansweredNodes());
-        return nodes.isEmpty()
-                ? response
-                : Payload.of(response.values().args(), Map.of(UNANSWERED_NODES, nodes));
     }
 }

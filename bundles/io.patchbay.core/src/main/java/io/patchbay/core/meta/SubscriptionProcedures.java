@@ -82,7 +82,7 @@ final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
         ScatterGather.query(
                 call,
                 realm,
-                RegistryKind.SUBSCRIPTION.getQuery,
+                LocalRegistryQueries.GET_SUBSCRIPTIONS,
                 List.of(id),
                 remote -> {
                     Object found = remote.values().findAny().orElseThrow(() -> notFound(id));

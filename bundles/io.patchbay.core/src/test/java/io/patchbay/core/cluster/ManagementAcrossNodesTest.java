@@ -59,9 +59,6 @@ class ManagementAcrossNodesTest {
         nodes.settle();
         ManagementProcedure procedure = procedure(0, name);
         var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), arguments, keywords);
-        if (!procedure.operation().subject().belongsToNode()) {
-            return procedure.handler().handle(call).toCompletableFuture();
-        }
         var results = new NodeResults("n1", new TreeMap<>(), new TreeMap<>());
         for (int i = 0; i < clients.size(); i++) {
             try {
@@ -169,7 +166,7 @@ class ManagementAcrossNodesTest {
                     .satisfies(item -> assertThat(dict(item).get("uri")).isEqualTo(PROCEDURE));
         }
         assertThatThrownBy(() -> call("registration.callee.get", Map.of("session", 1L)))
-                .hasCauseInstanceOf(WampException.class);
+                .hasMessageContaining("not_found");
     }
 
     @Test
@@ -225,15 +222,39 @@ class ManagementAcrossNodesTest {
     }
 
     @Test
-    void reportsNodesThatTimeOut() {
+    void summaryOfOneNodeCountsEntriesThatOthersShare() {
+        nodes.settle();
+        var call =
+                new ManagementCall(
+                        operator, Uri.of(RouterKit.REALM), Map.of(), Map.of("node", "n3"));
+        ManagementProcedure summary = procedure(2, "subscription.summary");
+        var results = new NodeResults("n1", new TreeMap<>(), new TreeMap<>());
+        results.values()
+                .put(
+                        "n3",
+                        summary.handler()
+                                .handle(call)
+                                .toCompletableFuture()
+                                .join()
+                                .args()
+                                .getFirst());
+
+        assertThat(dict(summary.aggregator().merge(call, results)).asMap())
+                .containsEntry("subscriptions", 1L)
+                .containsEntry("subscribers", 1L);
+    }
+
+    @Test
+    void countsNodesThatDoNotAnswerMetaCall() {
+        nodes.settle();
         nodes.get(0).channels().forEach(channel -> channel.other().freeze());
-        CompletableFuture<Payload> result = callAsync("subscription.summary", Map.of());
+        clients.getFirst().call("wamp.session.count");
+        nodes.settle();
 
         nodes.get(0).advance(Duration.ofSeconds(3));
 
-        assertThat(result).isCompleted();
-        assertThat(result.join().kwargs()).isEqualTo(Map.of("x_unanswered", List.of("n2", "n3")));
-        assertThat(dict(result.join().args().get(0)).get("subscribers")).isEqualTo(1L);
+        assertThat(clients.getFirst().next(Message.Result.class).details().strings("x_unanswered"))
+                .containsExactlyInAnyOrder("n2", "n3");
         assertThat(nodes.get(0).counters().queryTimeouts.sum()).isEqualTo(2);
     }
 

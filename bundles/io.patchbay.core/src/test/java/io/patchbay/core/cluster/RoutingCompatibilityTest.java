@@ -5,12 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.broker.RetainedVersion;
 import io.patchbay.core.meta.MetaApi;
-import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.UnknownData;
@@ -39,11 +37,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
  * Replays to a node what a node of each supported version has sent: routes, events, calls and
- * management queries. The name of a sample is its position and its channel.
+ * queries. The name of a sample is its position and its channel.
  */
 class RoutingCompatibilityTest {
     private static final FrozenSamples FROZEN = new FrozenSamples("routes");
@@ -52,16 +51,6 @@ class RoutingCompatibilityTest {
     private static final String RETAINED = "com.example.retained";
     private static final String LOCAL_PROCEDURE = "com.example.local";
     private static final String REMOTE_PROCEDURE = "com.example.remote";
-    private static final List<String> QUERIES =
-            List.of(
-                    "registration.callee.get",
-                    "registration.callee.list",
-                    "registration.get",
-                    "subscription.get",
-                    "registration.list",
-                    "registration.summary",
-                    "subscription.list",
-                    "subscription.summary");
 
     /** The frames that end with a WAMP message, a name or routes, and so cannot be extended. */
     private static final Set<Integer> VARIABLE_LENGTH =
@@ -125,9 +114,8 @@ class RoutingCompatibilityTest {
         remote.publish(TOPIC, "event");
         remote.publish(RETAINED, Dict.of("retain", true), Payload.of("retained"));
         remote.call("wamp.session.add_testament", "com.example.left", List.of(), Map.of());
-        LocalSession operator = sender.local("operator");
-        QUERIES.forEach(name -> query(sender, operator, name));
-        query(receiver, receiver.local("operator"), "subscription.summary");
+        query(sender);
+        query(receiver);
         TestClient caller = sender.join();
         caller.call(LOCAL_PROCEDURE, "call");
         sender.settle();
@@ -138,20 +126,19 @@ class RoutingCompatibilityTest {
         return frames;
     }
 
-    private void query(RouterKit node, LocalSession operator, String name) {
+    private void query(RouterKit node) {
+        LocalSession operator = node.local("operator");
         node.settle();
-        Map<String, Object> unknownIds =
-                Map.of("session", 1L, "registration", 1L, "subscription", 1L);
-        var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), unknownIds, Map.of());
-        var result =
-                new RoutingProcedures(node.realms())
-                        .procedures().stream()
-                                .filter(procedure -> procedure.operation().name().equals(name))
-                                .findFirst()
-                                .orElseThrow()
-                                .handler()
-                                .handle(call)
-                                .toCompletableFuture();
+        var query =
+                new Message.Call(
+                        1,
+                        Dict.EMPTY,
+                        Uri.of("bondy.subscription.get"),
+                        Payload.of((Object) List.of(1L)));
+        var result = new CompletableFuture<Message>();
+        node.realm()
+                .remoteRealms()[0]
+                .query(node.realm().session(operator.id()), query, result::complete);
         settleUntil(result::isDone);
     }
 
@@ -315,7 +302,7 @@ class RoutingCompatibilityTest {
 
     private static byte[] renameQuery(byte[] frame) {
         return new String(frame, ISO_8859_1)
-                .replace("bondy.subscription.list", "bondy.subscription.next")
+                .replace("bondy.subscription.get", "bondy.subscription.new")
                 .getBytes(ISO_8859_1);
     }
 }

@@ -79,7 +79,7 @@ class ManagementOperationsTest {
         if (operation
                         .name()
                         .matches(
-                                "(bundle|feature|log|backup|problem|traffic|trace|bridge.dead_letter)\\..*|.*bridge.status|contract.list")
+                                "(bundle|cluster.bundle|registration|subscription|feature|log|backup|problem|traffic|trace|bridge.dead_letter)\\..*|.*bridge.status|contract.list")
                 || operation.summary().matches(".*\\b(this node|all nodes).*")) {
             assertThat(operation.subject().belongsToNode()).as("belongs to a node").isTrue();
         }
