@@ -17,6 +17,7 @@ import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.log.SecurityEventLog;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
@@ -218,7 +219,25 @@ public final class AdminApi implements HttpRoute {
             securityLog.denied(session, Action.CALL.permission(), Uri.of(operation.uri()), reason);
             throw new AdminApiException(403, WampError.NOT_AUTHORIZED.toString(), reason);
         }
-        return request.exchange().readBody().thenApply(request::withBody);
+        return request.exchange()
+                .readBody()
+                .thenApply(
+                        body -> {
+                            checkUploadSize(body.length);
+                            return request.withBody(body);
+                        });
+    }
+
+    /** The call with a larger upload would be refused as overload, although no retry can help. */
+    static void checkUploadSize(long bytes) {
+        long limit = MemoryPolicy.DOCUMENT.bytes();
+        if (bytes > limit) {
+            throw new AdminApiException(
+                    413,
+                    WampError.PAYLOAD_SIZE_EXCEEDED.toString(),
+                    "the heap of the connected node limits an upload to %d MiB"
+                            .formatted(limit >> 20));
+        }
     }
 
     private static CompletionStage<Payload> call(

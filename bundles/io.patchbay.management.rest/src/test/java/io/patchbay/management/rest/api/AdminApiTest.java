@@ -3,6 +3,7 @@ package io.patchbay.management.rest.api;
 import static io.patchbay.management.rest.api.RouteMatchingTest.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
@@ -18,6 +19,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -194,5 +196,16 @@ class AdminApiTest {
 
         api.catalog = null;
         assertThat(status("GET", Map.of())).isEqualTo(503);
+    }
+
+    @Test
+    void refusesUploadThatTheHeapCanNeverHold() {
+        long limit = MemoryPolicy.DOCUMENT.bytes();
+        AdminApi.checkUploadSize(limit);
+
+        assertThatThrownBy(() -> AdminApi.checkUploadSize(limit + 1))
+                .isInstanceOfSatisfying(
+                        AdminApiException.class,
+                        e -> assertThat(e.toResponse().status()).isEqualTo(413));
     }
 }
