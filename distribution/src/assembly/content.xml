@@ -28,6 +28,18 @@
       <outputDirectory>sdk</outputDirectory>
     </fileSet>
     <fileSet>
+      <!-- As source, which npm compiles on installation, so that this build needs no Node.js. -->
+      <directory>../sdk/typescript</directory>
+      <outputDirectory>sdk/typescript</outputDirectory>
+      <includes>
+        <include>README.md</include>
+        <include>package.json</include>
+        <include>tsconfig.json</include>
+        <include>src/**</include>
+        <include>test/**</include>
+      </includes>
+    </fileSet>
+    <fileSet>
       <!-- The configuration of a TestRouter, which must not depend on what operators have made of etc/. -->
       <directory>${project.build.directory}/etc</directory>
       <outputDirectory>sdk/etc</outputDirectory>

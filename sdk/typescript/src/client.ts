@@ -1,0 +1,287 @@
+import autobahn from '#autobahn';
+import type { Contracts, EventOf, FirstResult, Invocation, Match, Member, NoContracts, Request, Uris } from './contracts.js';
+import { readHistory } from './history.js';
+import { CONNECTION_LOST, hasUri, isTemporary, NOT_CONNECTED, Result, WampError } from './messages.js';
+import type {
+  CallOptions, ClientOptions, HistoryOptions, PublishOptions, RegisterOptions, Status, SubscribeOptions,
+} from './options.js';
+import { Scope } from './scope.js';
+import { getToken, Session } from './session.js';
+import { userUri, type UserUri } from './uri.js';
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+/** A shorter session counts as a failed attempt, so that a router that ends each session is not flooded. */
+const STABLE_SESSION_MS = 5_000;
+
+type ResultOf<Table, Uri> = Result<Member<Table, Uri, 'result_args'>, Member<Table, Uri, 'result_kwargs'>>;
+type Awaitable<T> = T | Promise<T>;
+
+/** A subscription or registration in one session. */
+type Binding = { remove(): unknown; revoked: Promise<unknown> };
+
+/**
+ * Returns a client once it has a session. It waits while the router is unreachable, and rejects if the router refuses
+ * the login. After that, the client reconnects until it is closed.
+ *
+ * @typeParam C the generated types of the realm's contracts
+ */
+export async function connect<C extends Contracts = NoContracts>(options: ClientOptions): Promise<Client<C>> {
+  const url = new URL(options.url, globalThis.location?.href).href.replace(/^http/, 'ws');
+  if (!/^wss?:/.test(url)) throw new TypeError(`Not a WebSocket URL: ${options.url}`);
+  if (!options.realm) throw new TypeError('The realm is missing');
+  return new Client<C>({ ...options, url }).start();
+}
+
+/**
+ * A succession of sessions of one user. Requests fail with a `WampError`. Calls and publications wait for a connection,
+ * and are never sent twice.
+ */
+export class Client<C extends Contracts = NoContracts> {
+  readonly #options: ClientOptions;
+  readonly #scope: Scope;
+  /** Restore subscriptions and registrations, and wake waiting requests. */
+  readonly #sessionListeners = new Set<(session: Session) => void>();
+  /** The latest session, which may have ended. */
+  #session?: Session;
+
+  /** @internal */
+  constructor(options: ClientOptions) {
+    this.#options = options;
+    this.#scope = new Scope(options.signal);
+  }
+
+  /** @internal */
+  async start(): Promise<this> {
+    void this.#run();
+    await this.#awaitSession(this.#scope, 0);
+    return this;
+  }
+
+  /** The name of the user. */
+  get authid(): string {
+    return this.#session!.authid;
+  }
+
+  /** Replaces `{authid}` with the escaped name of this client's user. */
+  userUri<Template extends string>(template: Template): UserUri<Template> {
+    return userUri(template, this.authid);
+  }
+
+  /** Calls a procedure, and returns its first positional result. */
+  async call<Uri extends Uris<keyof C['procedures']>>(
+    uri: Uri, ...request: Request<C['procedures'], Uri, CallOptions>
+  ): Promise<FirstResult<C['procedures'], Uri>> {
+    return (await this.#call(this.#scope, uri, request[0], request[1], request[2])).args[0];
+  }
+
+  /** Calls a procedure, and returns all its results. An empty result has the `args` `[null]`. */
+  callForResult<Uri extends Uris<keyof C['procedures']>>(
+    uri: Uri, ...request: Request<C['procedures'], Uri, CallOptions>
+  ): Promise<ResultOf<C['procedures'], Uri>> {
+    return this.#call(this.#scope, uri, request[0], request[1], request[2]);
+  }
+
+  /** Publishes an event, and waits for the router's acknowledgement. */
+  async publish<Uri extends Uris<keyof C['topics']>>(
+    topic: Uri, ...request: Request<C['topics'], Uri, PublishOptions>
+  ): Promise<void> {
+    const [args, kwargs, options] = request;
+    checkPayload(args, kwargs);
+    const session = await this.#awaitSession(this.#scope, DEFAULT_TIMEOUT_MS);
+    await session.request((wamp) => wamp.publish(topic, args, kwargs, { ...options, acknowledge: true }));
+  }
+
+  /**
+   * Subscribes in this and all later sessions. The events between two sessions are missed; `history` has them.
+   *
+   * @returns a function that unsubscribes
+   */
+  subscribe<Uri extends string, M extends Match = 'exact'>(
+    topic: Uri, handler: (event: EventOf<C, Uri, M>) => unknown, options?: SubscribeOptions<M>,
+  ): Promise<() => void> {
+    const onEvent: autobahn.SubscribeHandler = (args, kwargs, details) =>
+      this.#notify(() => handler({ ...details, args, kwargs } as EventOf<C, Uri, M>));
+    return this.#bind(topic, async (wamp) => {
+      const subscription = await wamp.subscribe(topic, onEvent, options);
+      return { remove: () => subscription.unsubscribe(), revoked: Reflect.get(subscription, 'on_unsubscribe') };
+    });
+  }
+
+  /**
+   * Registers a procedure in this and all later sessions. The caller gets a `WampError` that the handler throws. Other
+   * exceptions go to `onError`, and the caller gets only `wamp.error.runtime_error`.
+   *
+   * @returns a function that unregisters
+   */
+  register<Uri extends Uris<keyof C['procedures']>>(
+    uri: Uri,
+    handler: (invocation: Invocation<C, Uri>) => Awaitable<FirstResult<C['procedures'], Uri> | ResultOf<C['procedures'], Uri>>,
+    options?: RegisterOptions,
+  ): Promise<() => void> {
+    const endpoint: autobahn.RegisterEndpoint = async (args, kwargs, details) => {
+      try {
+        const value: unknown = await handler({ ...details, args, kwargs } as Invocation<C, Uri>);
+        const result = value instanceof Result ? value : new Result(value === undefined ? [] : [value], {});
+        checkPayload(result.args, result.kwargs);
+        return new autobahn.Result(result.args, result.kwargs);
+      } catch (error) {
+        // NOT_CONNECTED from a nested request would tell the caller that its own call was not executed.
+        if (error instanceof WampError && error.error !== NOT_CONNECTED) {
+          throw new autobahn.Error(error.error, error.args, error.kwargs);
+        }
+        this.#report(error);
+        throw new autobahn.Error('wamp.error.runtime_error');
+      }
+    };
+    return this.#bind(uri, async (wamp) => {
+      const registration = await wamp.register(uri, endpoint, options);
+      return { remove: () => registration.unregister(), revoked: Reflect.get(registration, 'on_unregister') };
+    }, options?.force_reregister);
+  }
+
+  /**
+   * Reads the recorded events of a topic or pattern, each once, across sessions. Reading begins with the iteration, and
+   * ends with it or when the client closes. Continuing `after` the `position` of an event misses no later event, but
+   * may repeat some.
+   */
+  history<Uri extends string, M extends Match = 'exact'>(
+    topic: Uri, options: HistoryOptions<M>,
+  ): AsyncGenerator<EventOf<C, Uri, M> & { timestamp: string; position?: string }, void> {
+    const onGap = options?.onGap;
+    if (onGap !== 'fail' && onGap !== 'skip' && typeof onGap?.reload !== 'function') {
+      throw new TypeError("onGap must be 'fail', 'skip' or { reload }");
+    }
+    const scope = new Scope(this.#scope, options.signal);
+    const read = async (kwargs: object) =>
+      (await this.#call(scope, 'wamp.history.read', [topic], kwargs, { timeout: 0 })).args[0];
+    const events = readHistory<EventOf<C, Uri, M> & { timestamp: string }>(scope, read, options, this.#report);
+    // A generator's own return() would wait for the next event.
+    const finish = events.return.bind(events);
+    events.return = () => {
+      scope.end();
+      return finish();
+    };
+    return events;
+  }
+
+  /** Ends the session for good and fails pending requests. The user stays logged in. */
+  close(): void {
+    this.#scope.end(new WampError('patchbay.error.closed', ['The client is closed']));
+  }
+
+  async #run(): Promise<void> {
+    const { login } = this.#options;
+    let refusedToken: string | undefined;
+    for (let failures = 0; !this.#scope.reason; failures++) {
+      const session = new Session(this.#scope);
+      let token: string | undefined;
+      try {
+        token = await getToken(session, login, refusedToken);
+        await session.open(this.#options, token);
+        refusedToken = undefined;
+        const openedAt = performance.now();
+        await this.#use(session, token);
+        if (performance.now() - openedAt >= STABLE_SESSION_MS) failures = 0;
+      } catch (error) {
+        session.end(error instanceof Error ? error : new Error(String(error)));
+        if (error instanceof WampError && !isTemporary(error)) {
+          // A cached token may just have expired, so only the refusal of its replacement is final.
+          if (!this.#session && (token === undefined || refusedToken !== undefined)) this.#scope.end(error);
+          refusedToken = token;
+        }
+      }
+      if (!this.#scope.reason) this.#setStatus({ state: 'reconnecting', error: session.reason! });
+      await this.#scope.backOff(failures);
+    }
+    this.#setStatus({ state: 'closed', error: this.#scope.reason });
+  }
+
+  /** Makes a session the current one until it ends. */
+  async #use(session: Session, token?: string): Promise<void> {
+    const { login } = this.#options;
+    if (login?.token && this.#session && session.authid !== this.authid) {
+      // Waiting requests and the application's state belong to the previous user.
+      this.#scope.end(new WampError('patchbay.error.closed', ['Another user has logged in']));
+      return this.#notify(() => login.onUserChange ? login.onUserChange() : this.#report(this.#scope.reason));
+    }
+    this.#session = session;
+    if (login?.token) void session.keepRenewed(login, token, this.#report);
+    for (const listener of this.#sessionListeners) listener(session);
+    this.#setStatus({ state: 'connected', authid: session.authid });
+    await session.keepAlive();
+  }
+
+  async #awaitSession(scope: Scope, timeout: number): Promise<Session> {
+    if (this.#session && !this.#session.reason && !scope.reason) return this.#session;
+    let listener: (session: Session) => void;
+    const next = new Promise<Session>((resolve) => this.#sessionListeners.add(listener = resolve));
+    return scope.wait(next, timeout, () => new WampError(NOT_CONNECTED, ['Not connected']))
+      .finally(() => this.#sessionListeners.delete(listener));
+  }
+
+  async #call(parent: Scope, uri: string, args: unknown, kwargs: unknown, options: CallOptions = {}) {
+    checkPayload(args, kwargs);
+    const { signal, timeout = DEFAULT_TIMEOUT_MS, ...others } = options;
+    const scope = new Scope(parent, signal);
+    try {
+      const session = await this.#awaitSession(scope, timeout);
+      return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout }, scope));
+    } finally {
+      scope.end();
+    }
+  }
+
+  /** Creates a binding in each session. Only the first refusal is thrown; later ones are reported and retried. */
+  #bind(uri: string, create: (wamp: autobahn.Session) => Promise<Binding>, isForced = false): Promise<() => void> {
+    const lifetime = new Scope(this.#scope);
+    let isRestoring = false;
+    return lifetime.wait(new Promise<() => void>((resolve) => {
+      const bind = async (session: Session) => {
+        const scope = new Scope(lifetime, session);
+        for (let failures = 0; !scope.reason; failures++) {
+          try {
+            const { remove, revoked } = await session.request<Binding>(create);
+            scope.onEnd(() => session.request(remove).catch(() => {})); // fails if it is gone already
+            isRestoring = true;
+            resolve(() => lifetime.end());
+            // There is no reason if AutobahnJS has removed it along with another subscription to the same topic.
+            const reason = await scope.wait(revoked);
+            if (reason) this.#report(new Error(`The router has revoked ${uri}: ${reason}`));
+            if (isForced) return; // two callees would replace each other forever
+          } catch (error) {
+            // The router holds the registrations of a lost session until it notices the loss.
+            isRestoring ||= hasUri(error, CONNECTION_LOST);
+            if (scope.reason) return;
+            if (!isRestoring) return lifetime.end(error as Error);
+            this.#report(new Error(`Cannot restore ${uri} yet`, { cause: error }));
+            await scope.backOff(failures);
+          }
+        }
+      };
+      this.#sessionListeners.add(bind);
+      lifetime.onEnd(() => this.#sessionListeners.delete(bind));
+      void bind(this.#session!);
+    }));
+  }
+
+  #setStatus(status: Status): void {
+    const { onStatus } = this.#options;
+    if (onStatus) this.#notify(() => onStatus(status));
+    else if (status.state === 'reconnecting') this.#report(status.error);
+  }
+
+  /** Runs a callback of the application, whose failure must not stop the client. */
+  #notify(callback: () => unknown): void {
+    (async () => callback())().catch(this.#report);
+  }
+
+  readonly #report = (error: unknown): void => {
+    queueMicrotask(() => (this.#options.onError ?? console.error)(error));
+  };
+}
+
+/** Throws if a payload cannot be sent. AutobahnJS would drop the message with an unhandled rejection. */
+function checkPayload(args: unknown = [], kwargs: unknown = {}): void {
+  if (!Array.isArray(args)) throw new TypeError('args must be an array');
+  JSON.stringify([args, kwargs]);
+}

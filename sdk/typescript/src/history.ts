@@ -1,0 +1,53 @@
+import { hasUri, isTemporary, type WampError } from './messages.js';
+import type { HistoryOptions } from './options.js';
+import type { Scope } from './scope.js';
+
+type Page<Event> = { events: Event[]; position: string };
+
+/** Yields the events that `read` gets from `wamp.history.read`, until the scope ends. */
+export async function* readHistory<Event>(
+  scope: Scope,
+  read: (kwargs: object) => Promise<Page<Event>>,
+  { match, after, start, onGap }: HistoryOptions,
+  onError: (error: unknown) => void,
+): AsyncGenerator<Event & { position?: string }, void> {
+  async function retry<T>(action: () => T | Promise<T>): Promise<T> {
+    for (let failures = 0; !scope.reason; failures++) {
+      try {
+        return await scope.wait(action());
+      } catch (error) {
+        if (scope.reason || !isTemporary(error)) throw error;
+        if (failures > 0) onError(error); // one failure is part of every reconnect
+        await scope.backOff(failures);
+      }
+    }
+    throw scope.reason;
+  }
+
+  try {
+    while (!scope.reason) {
+      let page: Page<Event>;
+      let needsState = !after;
+      try {
+        page = await retry(() => read(after ? { match, after } : { match, start }));
+      } catch (error) {
+        if (onGap === 'fail' || !hasUri(error, 'wamp.error.history_gap')) throw error;
+        const { oldest, position } = (error as WampError).kwargs;
+        page = { events: [], position: String(onGap === 'skip' ? oldest : position) };
+        needsState = true;
+      }
+      // The position is older than the state, so that no change falls between them.
+      if (needsState && typeof onGap === 'object') await retry(() => onGap.reload());
+      for (const event of page.events) {
+        if (scope.reason) return;
+        // Only pages have positions, and that of this page would skip its remaining events.
+        yield { ...event, position: event === page.events.at(-1) ? page.position : after };
+      }
+      after = page.position;
+    }
+  } catch (error) {
+    if (!scope.reason) throw error;
+  } finally {
+    scope.end();
+  }
+}

@@ -1,0 +1,177 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { userUri, WampError } from '@patchbay/client';
+import {
+  CALL, CANCEL, ERROR, EVENT, failWith, FakeRouter, inTurn, INVOCATION, REGISTER, RESULT, SUBSCRIBE, UNSUBSCRIBE,
+} from './fake-router.js';
+
+const RENEW = 'patchbay.session.renew';
+const READ = 'wamp.history.read';
+const routerTest = (name, body) => test(name, (t) => body(new FakeRouter(t)));
+const tokens = (...steps) => ({ authmethod: 'jwt', token: inTurn(...steps) });
+const page = (position, ...ids) => ({ position, events: ids.map((publication) => ({ publication })) });
+const gap = failWith('wamp.error.history_gap', { oldest: 'oldest', position: 'end' });
+const positions = (router) => router.messages(CALL, READ).map((call) => call[5].after);
+
+test('escapes user names', () => {
+  assert.equal(userUri('u.{authid}.x', 'a.b#c%d é$&\u00a0'), 'u.a%2Eb%23c%25d%20é$&%C2%A0.x');
+  assert.equal(userUri('{authid}', '\x1c\x85\ufeff'), '%1C%C2%85\ufeff', 'whitespace as the router defines it');
+  assert.throws(() => userUri('u.{authid}.', undefined), /disclose/);
+});
+
+routerTest('fails a sent call, delays a new one, and never sends an expired one', async (router) => {
+  const client = await router.connect();
+  const sent = assert.rejects(client.call('sent'), { error: 'patchbay.error.connection_lost' });
+  await router.advance(1);
+  router.isDown = true;
+  router.socket.close();
+  const expired = assert.rejects(client.call('expired', [], {}, { timeout: 500 }), { error: 'patchbay.error.not_connected' });
+  const delayed = client.call('delayed');
+  await router.advance(10);
+  assert.ok(router.sockets.length < 10, 'backs off');
+  router.isDown = false;
+  router.responders.delayed = () => 42;
+  await Promise.all([sent, expired, router.advance(10)]);
+  assert.equal(await delayed, 42);
+  assert.deepEqual(router.messages(CALL).map((call) => call[3]), ['sent', 'delayed']);
+});
+
+routerTest('replaces a silent connection, but not one that denies pings', async (router) => {
+  router.responders['bondy.ping'] = failWith('wamp.error.not_authorized');
+  await router.connect();
+  await router.advance(60);
+  assert.equal(router.sockets.length, 1);
+  router.socket.isSilent = true;
+  await router.advance(26);
+  assert.equal(router.sockets.length, 2);
+});
+
+routerTest('checks the connection as soon as a page wakes up', async (router) => {
+  globalThis.window = globalThis.document = new EventTarget();
+  router.t.after(() => delete globalThis.document);
+  await router.connect();
+  document.dispatchEvent(new Event('visibilitychange'));
+  await router.advance(1);
+  assert.equal(router.messages(CALL, 'bondy.ping').length, 1);
+});
+
+routerTest('stays closed', async (router) => {
+  const client = await router.connect();
+  client.close();
+  await assert.rejects(client.call('a'), { error: 'patchbay.error.closed' });
+  await router.advance(20);
+  assert.deepEqual(router.sockets.map((socket) => socket.isSilent), [true]);
+});
+
+routerTest('replaces a refused token once before it gives up the first login', async (router) => {
+  router.authenticate = (token) => token === 'new' && 'ann';
+  await router.connect({ login: { authmethod: 'jwt', token: (stale) => stale === 'old' ? 'new' : 'old' } });
+  await assert.rejects(router.connect({ login: tokens('a', 'b', 'new') }), { error: 'wamp.error.authentication_failed' });
+});
+
+routerTest('renews within the session through failures', async (router) => {
+  router.responders[RENEW] = inTurn({ expires_in: 10 }, failWith('wamp.error.unavailable'), { expires_in: 1e7 });
+  const client = await router.connect({ login: tokens('a', () => Promise.reject(new Error('offline')), 'b', 'c') });
+  const call = client.call('slow');
+  await router.advance(8);
+  assert.deepEqual(router.messages(CALL, RENEW).map((call) => call[4][0]), ['a', 'b', 'b']);
+  router.socket.deliver(RESULT, router.messages(CALL, 'slow')[0][1], {}, ['done']);
+  assert.equal(await call, 'done');
+});
+
+routerTest('never acts as another user', async (router) => {
+  router.authenticate = (token) => token;
+  router.responders[RENEW] = ([token]) => token === 'ann' ? { expires_in: 10 } : failWith('wamp.error.authentication_failed')();
+  const login = { ...tokens('ann', 'bob', 'bob', 'bob'), onUserChange: router.t.mock.fn() };
+  const client = await router.connect({ login });
+  router.responders.topic = () => 1;
+  await client.subscribe('topic', () => {});
+  await router.advance(8);
+  assert.equal(login.onUserChange.mock.callCount(), 1);
+  assert.equal(router.messages(SUBSCRIBE).length, 1);
+  await assert.rejects(client.call('a'), { error: 'patchbay.error.closed' });
+});
+
+routerTest('restores only the subscriptions that are still wanted', async (router) => {
+  Object.assign(router.responders, { kept: () => 1, removed: () => 2, denied: failWith('wamp.error.not_authorized') });
+  const client = await router.connect();
+  const events = [];
+  await client.subscribe('kept', ({ args }) => events.push(...args));
+  (await client.subscribe('removed', () => {}))();
+  await assert.rejects(client.subscribe('denied', () => {}), { error: 'wamp.error.not_authorized' });
+  router.socket.close();
+  await router.advance(1);
+  router.socket.deliver(EVENT, 1, 1, {}, ['event']);
+  assert.deepEqual(events, ['event']);
+  assert.deepEqual(router.messages(SUBSCRIBE).map((message) => message[3]), ['kept', 'removed', 'denied', 'kept']);
+  assert.equal(router.messages(UNSUBSCRIBE).length, 1);
+});
+
+routerTest('keeps a subscription that overlaps with the removal of another', async (router) => {
+  router.responders.topic = () => 1;
+  const client = await router.connect();
+  const handler = router.t.mock.fn();
+  client.subscribe('topic', () => {}).then((unsubscribe) => unsubscribe());
+  await client.subscribe('topic', handler);
+  await router.advance(1);
+  router.socket.deliver(EVENT, 1, 1, {});
+  assert.equal(handler.mock.callCount(), 1);
+});
+
+routerTest('registers again once the lost session is gone, and hides unexpected errors', async (router) => {
+  const taken = failWith('wamp.error.procedure_already_exists');
+  router.responders.procedure = inTurn(1, taken, taken, 2);
+  const client = await router.connect();
+  await client.register('procedure', ({ args }) => { throw args[0] ? new WampError('app.error') : new Error('secret'); });
+  router.socket.close();
+  await router.advance(5);
+  assert.equal(router.messages(REGISTER).length, 4);
+  router.socket.deliver(INVOCATION, 1, 2, {}, [true]);
+  router.socket.deliver(INVOCATION, 2, 2, {}, [false]);
+  await router.advance(1);
+  assert.deepEqual(router.messages(ERROR).map((error) => error.slice(4)), [['app.error'], ['wamp.error.runtime_error']]);
+  assert.equal(router.errors.at(-1).message, 'secret');
+});
+
+routerTest('reads a history across sessions until the loop is left', async (router) => {
+  router.responders[READ] = inTurn(page('a'), page('b', 1, 2), () => router.socket.close(), page('c', 3, 4));
+  const client = await router.connect();
+  const time = router.advance(5);
+  const seen = [];
+  for await (const { publication, position } of client.history('topic', { onGap: 'fail' })) {
+    if (seen.push(publication + position) === 3) break;
+  }
+  await time;
+  assert.deepEqual(seen, ['1a', '2b', '3b']);
+  assert.deepEqual(positions(router), [undefined, 'a', 'b', 'b']);
+});
+
+routerTest('fails or skips at a gap as chosen', async (router) => {
+  router.responders[READ] = inTurn(gap, gap, page('b', 1));
+  const client = await router.connect();
+  assert.throws(() => client.history('topic', {}), /onGap/);
+  await assert.rejects(client.history('topic', { after: 'a', onGap: 'fail' }).next(), { error: 'wamp.error.history_gap' });
+  await client.history('topic', { after: 'a', onGap: 'skip' }).next();
+  assert.deepEqual(positions(router), ['a', 'a', 'oldest']);
+});
+
+routerTest('loads the state after taking a position, at the start and at a gap', async (router) => {
+  router.responders[READ] = inTurn(page('a'), gap, page('b', 1));
+  router.responders.list = inTurn(failWith('wamp.error.no_such_procedure'), [], []);
+  const client = await router.connect();
+  await Promise.all([client.history('topic', { onGap: { reload: () => client.call('list') } }).next(), router.advance(2)]);
+  assert.deepEqual(router.messages(CALL).map((call) => call[5].after ?? call[3]), [READ, 'list', 'list', 'a', 'list', 'end']);
+});
+
+routerTest('ends a waiting iteration on abort, return and close', async (router) => {
+  const client = await router.connect();
+  for (const stop of [(_, controller) => controller.abort(), (events) => events.return(), () => client.close()]) {
+    const controller = new AbortController();
+    const events = client.history('topic', { onGap: 'fail', signal: controller.signal });
+    const next = events.next();
+    await router.advance(1);
+    await stop(events, controller);
+    assert.equal((await next).done, true);
+  }
+  assert.deepEqual(router.messages(CANCEL).map((cancel) => cancel[2].mode), ['kill', 'kill']);
+});
