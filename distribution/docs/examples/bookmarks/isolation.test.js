@@ -1,18 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import autobahn from 'autobahn';
+import { connect } from '@patchbay/client';
 
-function logIn(t, authid, password) {
-  const connection = new autobahn.Connection({
-    url: 'ws://127.0.0.1:18080/ws', realm: 'bookmarks', max_retries: 0,
-    authid, authmethods: ['password'], onchallenge: () => password,
-  });
-  t.after(() => connection.isOpen && connection.close());
-  return new Promise((resolve, reject) => {
-    connection.onopen = resolve;
-    connection.onclose = (reason, details) => reject(new Error(details.reason ?? reason));
-    connection.open();
-  });
+async function logIn(t, authid, password) {
+  const login = { authmethod: 'password', authid, onChallenge: () => password };
+  const client = await connect({ url: 'ws://127.0.0.1:18080/ws', realm: 'bookmarks', login });
+  t.after(() => client.close());
+  return client;
 }
 
 test('a user cannot reach the bookmarks of another', async (t) => {
@@ -27,7 +21,7 @@ test('a user cannot reach the bookmarks of another', async (t) => {
   await assert.rejects(bob.subscribe('bookmarks.user.alice.saved', () => {}), denied);
   await assert.rejects(bob.subscribe('bookmarks.user.', () => {}, { match: 'prefix' }), denied);
   await assert.rejects(bob.call('wamp.history.read', ['bookmarks.user.alice.saved']), denied);
-  await assert.rejects(bob.publish('bookmarks.user.alice.deleted', [], { url }, { acknowledge: true }), denied);
+  await assert.rejects(bob.publish('bookmarks.user.alice.deleted', [], { url }), denied);
   await assert.rejects(bob.register('bookmarks.api.save', () => {}, { invoke: 'last' }), denied);
 
   await alice.call('bookmarks.api.delete', [], { url });

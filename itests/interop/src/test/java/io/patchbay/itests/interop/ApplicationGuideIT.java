@@ -10,6 +10,7 @@ import io.patchbay.itests.brokers.TcpProxy;
 
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -25,28 +27,66 @@ import java.util.stream.Stream;
 /**
  * Follows {@code docs/guides/applications.md} with Chromium. The documented port is replaced with
  * one proxy for the page and one for the other clients, so that the test can disconnect either.
+ * Access tokens last ten seconds.
  */
 class ApplicationGuideIT {
     private static final Path DOCS = Path.of("../../distribution/docs").toAbsolutePath();
     private static final Path PAGE = DOCS.resolve("guides/applications.md");
     private static final Path FILES = DOCS.resolve("examples/bookmarks");
+    private static final Path CLIENT = Path.of("../../sdk/typescript").toAbsolutePath();
     private static final Path HOME = Path.of(System.getProperty("patchbay.distribution"));
 
     private static final String APP_URL = "http://127.0.0.1:18080/app/";
     private static final Pattern LISTING =
             Pattern.compile("```(?:html|js|json|properties|python|ts)\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern PUBLIC_PORT = Pattern.compile("ws://127\\.0\\.0\\.1:(\\d+)/ws");
+    private static final Pattern PUBLIC_PORT =
+            Pattern.compile("http-public listens on \\S*:(\\d+)");
+    private static final Pattern CLUSTER_PORT = Pattern.compile("cluster listens on \\S*:(\\d+)");
+
+    /** Does what {@code npm install} does, with the locked modules of this project. */
+    private static final String OFFLINE_INSTALL =
+            """
+            npm() {
+                mkdir -p node_modules/@patchbay && ln -s '%s'/{*,.bin} node_modules &&
+                    ln -s ../../patchbay-client node_modules/@patchbay/client &&
+                    command npm --prefix patchbay-client run prepare
+            }
+            """
+                    .formatted(Path.of("node_modules").toAbsolutePath());
+
+    /** Counts what a tab sends, and loses every other token response. A navigation removes it. */
+    private static final String PROBE =
+            """
+            window.probe = { logins: 0, lists: 0, tokens: new Set(), responses: 0 };
+            const send = WebSocket.prototype.send;
+            WebSocket.prototype.send = function (text) {
+              const [type, , , uri, args] = JSON.parse(text);
+              if (type === 1) probe.logins++;
+              if (uri === 'bookmarks.api.list') probe.lists++;
+              if (uri === 'patchbay.session.renew') probe.tokens.add(args[0]);
+              send.call(this, text);
+            };
+            const realFetch = fetch;
+            window.fetch = async (url, request) => {
+              const response = await realFetch(url, request);
+              if (url.endsWith('/token') && probe.responses++ % 2 === 0) throw new TypeError();
+              return response;
+            };
+            """;
 
     @TempDir private Path folder;
     private final TcpProxy pageProxy = new TcpProxy(0);
     private final TcpProxy serviceProxy = new TcpProxy(0);
+    private final List<Path> nodes = new ArrayList<>();
 
     /** Also kills a router that a failure has left running; it is not a job of the shell. */
     @AfterEach
     void stop() throws IOException {
         pageProxy.close();
         serviceProxy.close();
-        PageShell.killRouter(base());
+        for (Path node : nodes) {
+            PageShell.killRouter(node);
+        }
     }
 
     @Test
@@ -63,21 +103,28 @@ class ApplicationGuideIT {
     }
 
     @Test
-    void exampleUsesTestedLibraryVersions() throws IOException {
-        assertThat(dependencies(Path.of("")).properties())
-                .containsAll(dependencies(FILES).properties());
+    void exampleAndClientUseTestedLibraryVersions() throws IOException {
+        assertThat(dependencies(Path.of("")))
+                .containsAllEntriesOf(dependencies(FILES))
+                .containsAllEntriesOf(dependencies(CLIENT));
     }
 
     @Test
-    void usersSeeOnlyTheirOwnChangesAcrossReconnects() throws Exception {
+    void clientPassesItsUnitTests() throws IOException {
+        Runtimes.node();
+        var builder = new ProcessBuilder().directory(folder.toFile());
+        try (var shell = new PageShell("", builder, folder, PageShell.LINK_NODE_MODULES)) {
+            shell.runUnlisted("cp -r '%s'/sdk/typescript/. . && npm install".formatted(HOME));
+            shell.runUnlisted("command npm test");
+        }
+    }
+
+    @Test
+    void usersSeeOnlyTheirOwnChangesAcrossTabsRenewalsAndReconnects() throws Exception {
         Runtimes.node();
         try (Browser browser = Browser.start(folder);
-                PageShell shell = startShell()) {
-            shell.run("patchbay start");
-            connectProxies();
-            shell.run("contract load");
-            shell.run("service.py");
-            shell.run("tsc");
+                PageShell shell = startShell(OFFLINE_INSTALL)) {
+            startApplication(shell);
 
             assertThat(PAGE).content().contains("<" + APP_URL + ">");
             browser.open(withProxyPorts(APP_URL));
@@ -87,6 +134,9 @@ class ApplicationGuideIT {
             save(browser, "https://example.com/a", "First");
             awaitTitles(browser, "First");
 
+            copyTabAndLoseResponses(browser);
+            assertSessionsOutliveTokens(browser);
+
             pageProxy.block();
             shell.run("patchbay call");
             pageProxy.unblock();
@@ -94,10 +144,15 @@ class ApplicationGuideIT {
             browser.evaluate("document.querySelector('li button').click()");
             awaitTitles(browser, "WAMP");
 
-            // Bob's login waits for the list, whose procedure the service registers last.
+            // A login waits for the list, whose procedure the service registers last.
             serviceProxy.dropConnections();
             browser.evaluate("document.querySelector('#logout').click()");
+            browser.inEachTab(() -> awaitLoginForm(browser));
+            browser.selectTab(0);
+            logIn(browser, "alice", "alice-secret");
+            browser.selectTab(1);
             logIn(browser, "bob@example.com", "bob-secret");
+            browser.inEachTab(() -> awaitList(browser, "bob@example.com"));
             save(browser, "https://example.com/b", "Second");
             awaitTitles(browser, "Second");
 
@@ -110,10 +165,116 @@ class ApplicationGuideIT {
         }
     }
 
+    /** Also covers the real {@code npm install}, which needs the registry. */
+    @Test
+    @Tag("extended")
+    void tabsMissNoEventThroughLostResponsesAndRollingRestart() throws Exception {
+        Runtimes.node();
+        try (Browser browser = Browser.start(folder);
+                PageShell shell = startShell("")) {
+            startApplication(shell);
+            for (String name : List.of("n2", "n3")) {
+                Path node = Files.createDirectory(folder.resolve(name));
+                nodes.add(node);
+                shell.runUnlisted("cp -r etc deploy web '%s'".formatted(node));
+                startNode(shell, node, base());
+            }
+            browser.open(withProxyPorts(APP_URL));
+            logIn(browser, "alice", "alice-secret");
+            copyTabAndLoseResponses(browser);
+            assertSessionsOutliveTokens(browser);
+
+            var titles = new ArrayList<String>();
+            for (Path node : nodes) {
+                Path next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
+                serviceProxy.setTargetPort(port(next, PUBLIC_PORT));
+                shell.runUnlisted("PATCHBAY_BASE='%s' patchbay stop".formatted(node));
+                // The tabs still try the stopped node, so they must catch up with this event.
+                titles.add("Away" + titles.size());
+                saveOverHttp(shell, titles.getLast());
+                pageProxy.setTargetPort(port(next, PUBLIC_PORT));
+                startNode(shell, node, next);
+                browser.inEachTab(
+                        () -> {
+                            titles.add("Back" + titles.size());
+                            save(
+                                    browser,
+                                    "https://example.com/" + titles.getLast(),
+                                    titles.getLast());
+                            await(browser, "document.links.length === " + titles.size());
+                        });
+                awaitTitles(browser, String.join(",", titles));
+            }
+
+            assertSessionsOutliveTokens(browser);
+            browser.inEachTab(
+                    () -> {
+                        assertThat(browser.evaluate("probe.lists").asInt()).as("gaps").isZero();
+                        String error = "document.querySelector('#error').innerText";
+                        assertThat(browser.evaluate(error).asText()).isEmpty();
+                    });
+        }
+    }
+
+    private void startApplication(PageShell shell) throws IOException {
+        nodes.add(base());
+        shell.run("patchbay start");
+        pageProxy.setTargetPort(port(base(), PUBLIC_PORT));
+        serviceProxy.setTargetPort(port(base(), PUBLIC_PORT));
+        shell.run("contract load");
+        shell.run("service.py");
+        shell.run("tsc");
+    }
+
+    private static void startNode(PageShell shell, Path node, Path seed) throws IOException {
+        shell.runUnlisted(
+                "PATCHBAY_BASE='%s' PATCHBAY_NODE_NAME=%s patchbay start --seeds 127.0.0.1:%d"
+                        .formatted(node, node.getFileName(), port(seed, CLUSTER_PORT)));
+    }
+
+    /** Retries until the service has reconnected. */
+    private void saveOverHttp(PageShell shell, String title) {
+        String command =
+                """
+                curl -fsS -u alice:alice-secret http://127.0.0.1:%d/api/bookmarks \
+                -H 'content-type: application/json' -d '{"url": "https://%s", "title": "%s"}'
+                """
+                        .formatted(serviceProxy.port(), title, title);
+        PageShell.eventually().untilAsserted(() -> shell.runUnlisted(command));
+    }
+
+    private void copyTabAndLoseResponses(Browser browser) {
+        browser.copyTab();
+        browser.selectTab(1);
+        awaitList(browser, "alice");
+        browser.inEachTab(() -> browser.evaluate(PROBE));
+    }
+
+    /** Waits for three renewals, which span a token's lifetime. Each tab has a read pending. */
+    private void assertSessionsOutliveTokens(Browser browser) {
+        browser.inEachTab(() -> browser.evaluate("probe.logins = 0; probe.tokens.clear()"));
+        browser.inEachTab(
+                () -> {
+                    await(browser, "probe.tokens.size >= 3");
+                    assertThat(browser.evaluate("probe.logins").asInt())
+                            .as("new sessions")
+                            .isZero();
+                });
+    }
+
     private void logIn(Browser browser, String user, String password) {
-        await(browser, "document.readyState === 'complete' && document.forms[0].username");
+        awaitLoginForm(browser);
         submit(browser, Map.of("username", user, "password", password));
+        awaitList(browser, user);
+    }
+
+    private void awaitLoginForm(Browser browser) {
+        await(browser, "document.readyState === 'complete' && document.forms[0].username");
+    }
+
+    private void awaitList(Browser browser, String user) {
         await(browser, "document.body.innerText.includes('Logged in as " + user + "')");
+        await(browser, "!document.forms[0].hidden");
     }
 
     private static void save(Browser browser, String url, String title) {
@@ -130,7 +291,8 @@ class ApplicationGuideIT {
     }
 
     private void awaitTitles(Browser browser, String titles) {
-        await(browser, "[...document.links].map(link => link.text).join() === '" + titles + "'");
+        String condition = "[...document.links].map(link => link.text).join() === '" + titles + "'";
+        browser.inEachTab(() -> await(browser, condition));
     }
 
     /** Waits for a condition, and fails with the text of the page and the router's log. */
@@ -145,19 +307,22 @@ class ApplicationGuideIT {
         }
     }
 
-    private PageShell startShell() throws IOException {
+    private PageShell startShell(String setup) throws IOException {
         Path example = folder.resolve("example");
         for (Path file : files()) {
             Path copy = example.resolve(FILES.relativize(file));
             Files.createDirectories(copy.getParent());
             Files.writeString(copy, withProxyPorts(Files.readString(file)));
         }
+        Files.writeString(
+                example.resolve("etc/io.patchbay.auth.oauth2.cfg"), "oauth2.access.lifetime = 10s");
         var builder = new ProcessBuilder().directory(HOME.toFile());
         Map<String, String> variables = builder.environment();
         for (String listener : List.of("PUBLIC", "ADMIN", "RAWSOCKET", "CLUSTER")) {
             variables.put("PATCHBAY_" + listener + "_HOST", "127.0.0.1");
             variables.put("PATCHBAY_" + listener + "_PORT", "0");
         }
+        variables.put("PATCHBAY_NODE_NAME", base().getFileName().toString());
         variables.put("PATCHBAY_CONTEXT", "local");
         variables.put("PATCHBAY_START_TIMEOUT_S", "180");
         variables.put("JAVA_HOME", System.getProperty("java.home"));
@@ -166,14 +331,12 @@ class ApplicationGuideIT {
                         .replace("~/bookmarks", "'" + base() + "'")
                         .replace("docs/examples/bookmarks", "'" + example + "'")
                         .replace("python3 ", Runtimes.python() + " ");
-        return new PageShell(page, builder, folder, PageShell.LINK_NODE_MODULES);
+        return new PageShell(page, builder, folder, setup);
     }
 
-    private void connectProxies() throws IOException {
-        String endpoints = Files.readString(base().resolve("data/endpoints"));
-        String port = PUBLIC_PORT.matcher(endpoints).results().findFirst().orElseThrow().group(1);
-        pageProxy.setTargetPort(Integer.parseInt(port));
-        serviceProxy.setTargetPort(Integer.parseInt(port));
+    private static int port(Path node, Pattern listener) throws IOException {
+        String log = Files.readString(node.resolve("log/patchbay.log"));
+        return Integer.parseInt(listener.matcher(log).results().toList().getLast().group(1));
     }
 
     private String withProxyPorts(String text) {
@@ -191,9 +354,14 @@ class ApplicationGuideIT {
         }
     }
 
-    private static JsonNode dependencies(Path project) throws IOException {
-        return new ObjectMapper()
-                .readTree(project.resolve("package.json").toFile())
-                .required("dependencies");
+    private static Map<String, String> dependencies(Path project) throws IOException {
+        JsonNode manifest = new ObjectMapper().readTree(project.resolve("package.json").toFile());
+        var versions = new HashMap<String, String>();
+        for (String kind : List.of("dependencies", "devDependencies")) {
+            manifest.path(kind)
+                    .properties()
+                    .forEach(entry -> versions.put(entry.getKey(), entry.getValue().asText()));
+        }
+        return versions;
     }
 }

@@ -30,8 +30,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A headless Chromium with its own profile and a single page, driven by the DevTools protocol. Not
- * thread-safe.
+ * A headless Chromium with its own profile, driven by the DevTools protocol. Methods act on the
+ * selected tab. Not thread-safe.
  */
 final class Browser implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -44,7 +44,8 @@ final class Browser implements AutoCloseable {
     private final Map<Integer, CompletableFuture<JsonNode>> pendingRequests =
             new ConcurrentHashMap<>();
     private final WebSocket devTools;
-    private final String page;
+    private final List<String> tabs = new ArrayList<>();
+    private String page;
 
     private Browser(Process process) throws IOException {
         this.process = process;
@@ -57,8 +58,13 @@ final class Browser implements AutoCloseable {
         Thread.ofVirtual().name("browser").start(() -> lines.lines().forEach(line -> {}));
         ObjectNode created = JSON.createObjectNode().put("url", "about:blank");
         String target = send("Target.createTarget", created, "").path("targetId").asText();
+        tabs.add(target);
+        this.page = attach(target);
+    }
+
+    private String attach(String target) {
         ObjectNode attached = JSON.createObjectNode().put("targetId", target).put("flatten", true);
-        this.page = send("Target.attachToTarget", attached, "").path("sessionId").asText();
+        return send("Target.attachToTarget", attached, "").path("sessionId").asText();
     }
 
     /**
@@ -112,6 +118,31 @@ final class Browser implements AutoCloseable {
         send("Page.enable", JSON.createObjectNode(), page);
         ObjectNode parameters = JSON.createObjectNode().put("source", script);
         send("Page.addScriptToEvaluateOnNewDocument", parameters, page);
+    }
+
+    /** Opens the page in another tab, which inherits its {@code sessionStorage}. */
+    void copyTab() {
+        evaluate("void window.open(location.href)");
+        for (JsonNode target :
+                send("Target.getTargets", JSON.createObjectNode(), "").path("targetInfos")) {
+            String id = target.path("targetId").asText();
+            if (target.has("openerId") && !tabs.contains(id)) {
+                tabs.add(id);
+            }
+        }
+    }
+
+    /** Selects a tab by the order of opening, without bringing it to the front. */
+    void selectTab(int index) {
+        page = attach(tabs.get(index));
+    }
+
+    /** Runs an action with each tab selected in turn. The last one stays selected. */
+    void inEachTab(Runnable action) {
+        for (int i = 0; i < tabs.size(); i++) {
+            selectTab(i);
+            action.run();
+        }
     }
 
     /** Sets the size of the viewport in CSS pixels. */

@@ -99,6 +99,11 @@ final class PageShell implements AutoCloseable {
                         });
     }
 
+    /** Runs commands that are not on the page, and asserts that they succeed. */
+    void runUnlisted(String commands) throws IOException {
+        execute(new Step(commands, List.of()));
+    }
+
     /** Returns whether all blocks of the page have been run. */
     boolean isFinished() {
         return blocks.isEmpty();
