@@ -24,6 +24,7 @@ import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.SpecNames;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.spi.store.Store;
@@ -50,6 +51,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * The Declarative Services component of the bridge. It assembles the parts and binds plug-ins and
@@ -64,6 +69,7 @@ import java.util.Optional;
             ReadyCheck.class,
             ShutdownParticipant.class,
             UpdateCheck.class,
+            DataHolder.class,
             BridgeComponent.class
         })
 public final class BridgeComponent
@@ -71,7 +77,8 @@ public final class BridgeComponent
                 MetricSource,
                 ReadyCheck,
                 ShutdownParticipant,
-                UpdateCheck {
+                UpdateCheck,
+                DataHolder {
 
     private static final Logger LOG = LoggerFactory.getLogger(BridgeComponent.class);
 
@@ -301,6 +308,23 @@ public final class BridgeComponent
     @Override
     public Collection<ManagementProcedure> procedures() {
         return procedures.procedures();
+    }
+
+    @Override
+    public DataHolder.Kind kind() {
+        return DataHolder.Kind.BRIDGE;
+    }
+
+    @Override
+    public CompletionStage<List<String>> handOver(Set<String> remaining) {
+        if (!controller.hasAllLinks()) {
+            return CompletableFuture.completedStage(List.of("the bridge is starting"));
+        }
+        // In the order in which events pass, so that none slips between the two checks.
+        List<String> unmovable = bridges.describeUnmovable();
+        return replicator
+                .handOver(remaining)
+                .thenApply(queues -> Stream.concat(unmovable.stream(), queues.stream()).toList());
     }
 
     @Override

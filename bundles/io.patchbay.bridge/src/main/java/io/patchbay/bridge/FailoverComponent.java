@@ -5,7 +5,6 @@ import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.cluster.NodeRemovalListener;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -13,7 +12,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /** Offers the {@link QueueReplicator} of the bridge to the cluster. */
 @Component(immediate = true)
-public final class FailoverComponent implements ClusterProtocol, NodeRemovalListener {
+public final class FailoverComponent implements ClusterProtocol {
 
     private final QueueReplicator replicator;
 
@@ -30,10 +29,5 @@ public final class FailoverComponent implements ClusterProtocol, NodeRemovalList
     @Override
     public ConnectionHandler open(ClusterChannel channel, Node node, int index) {
         return replicator.open(channel, node, index);
-    }
-
-    @Override
-    public void onNodeRemoved(String node) {
-        replicator.onNodeRemoved(node);
     }
 }

@@ -442,6 +442,22 @@ final class LinkAndMappingManager implements AutoCloseable {
         sources().forEach(InboundMapping::awaitSettled);
     }
 
+    /** Describes the events on this node that are in no open queue on disk. */
+    synchronized List<String> describeUnmovable() {
+        var open = new HashSet<String>();
+        var pending = new ArrayList<String>();
+        for (RunningMapping mapping :
+                Stream.concat(mappings.values().stream(), releaser.releases()).toList()) {
+            open.add(mapping.dataId);
+            mapping.describeUnmovable()
+                    .ifPresent(
+                            text -> pending.add("mapping " + mapping.spec().name() + ": " + text));
+        }
+        formerQueueErrors.forEach((name, error) -> pending.add("mapping " + name + ": " + error));
+        pending.addAll(context.data().catalog().describeAllExcept(open));
+        return pending;
+    }
+
     private List<InboundMapping> sources() {
         return Stream.concat(mappings.values().stream(), releaser.releases())
                 .filter(InboundMapping.class::isInstance)
@@ -510,6 +526,7 @@ final class LinkAndMappingManager implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("Failed to read {}; keeping the files", directory, e);
+            formerQueueErrors.put(mapping.spec().name(), "its former queue cannot be read: " + e);
         }
     }
 

@@ -27,9 +27,9 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Cluster.Listener;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.cluster.NodeRemovalListener;
 import io.patchbay.spi.cluster.ProtocolVersions;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.LiveSettings;
@@ -61,7 +61,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
@@ -89,7 +89,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final SwimGossip gossip = new SwimGossip();
     private final Runnable shutdownAction;
     private final List<String> joinedSeeds = new ArrayList<>();
-    private final List<NodeRemovalListener> removalListeners = new CopyOnWriteArrayList<>();
+    private final Decommission decommission;
     private final LiveSettings<ClusterSettings> settings;
     private final SocketListener socketListener;
 
@@ -164,7 +164,57 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         this.socketListener = new SocketListener(loops, this::accept);
         this.context =
                 new NodeContext(self, loops, socketListener, timerLoop, nodesFile, this::identity);
+        this.decommission =
+                new Decommission(
+                        this,
+                        new DecommissionHost(),
+                        base.resolve("data"),
+                        Executors.newSingleThreadScheduledExecutor(
+                                Thread.ofPlatform()
+                                        .name("patchbay-decommission")
+                                        .daemon()
+                                        .factory()));
+        applyDecommissionState();
         modified(properties);
+        decommission.resume();
+    }
+
+    private final class DecommissionHost implements Decommission.Host {
+        @Override
+        public Optional<ClusterIdentity> identity() {
+            return ClusterComponent.this.identity();
+        }
+
+        @Override
+        public boolean hasConfirmedLeaving(String node) {
+            MembershipRuntime running = membership;
+            return running != null && running.links().hasConfirmedLeaving(node);
+        }
+
+        @Override
+        public void onStateChanged() {
+            applyDecommissionState();
+        }
+    }
+
+    private synchronized void applyDecommissionState() {
+        boolean isLeaving = decommission.state() != Decommission.State.MEMBER;
+        if (isRemoved()) {
+            closeLinks();
+        }
+        if (membership == null) {
+            listeners.setLeaving(isLeaving ? Set.of(self.name()) : Set.of());
+        } else {
+            membership.links().setLeaving(isLeaving);
+        }
+    }
+
+    private boolean isRemoved() {
+        return decommission.state() == Decommission.State.REMOVED;
+    }
+
+    Decommission decommission() {
+        return decommission;
     }
 
     @Modified
@@ -179,6 +229,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     private void apply(ClusterSettings next) {
+        if (isRemoved()) {
+            return; // discovery never ends, so the outdated records are not served
+        }
         // The rest of such a file, for example its certificate, is meant for the new name.
         String name = next.nodeName().orElseGet(HostName::get);
         if (!name.equals(self.name()) && !name.equals(configuredName)) {
@@ -248,6 +301,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                         this::evict,
                         this::removeNode,
                         this::onPaused);
+        runtime.links().setLeaving(decommission.state() != Decommission.State.MEMBER);
         membership = runtime;
         isStandalone = false;
         runtime.start(!seeds.entries().isEmpty());
@@ -292,7 +346,11 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     @Override
     public void shutdownNode(String reason) {
         shutdownReason = reason;
-        LOG.error("Cluster: {}; shutting down this router", reason);
+        if (isRemoved()) {
+            LOG.info("Cluster: {}; shutting down this router", reason);
+        } else {
+            LOG.error("Cluster: {}; shutting down this router", reason);
+        }
         shutdownAction.run();
     }
 
@@ -317,6 +375,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         ClusterSettings current = settings.find().orElse(null);
         if (current == null || current.port() < 0) {
             throw joinFailure("clustering is disabled; set port in " + PID + ".cfg");
+        }
+        if (isRemoved()) {
+            throw joinFailure(Decommission.REMOVED_MESSAGE);
         }
         joinedSeeds.add(address);
         try {
@@ -379,18 +440,17 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         boolean known = running != null && running.links().removeNode(name);
         if (known) {
             LOG.info("Cluster: node {} was removed from the cluster", name);
-            removalListeners.forEach(listener -> listener.onNodeRemoved(name));
         }
         return known;
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addRemovalListener(NodeRemovalListener listener) {
-        removalListeners.add(listener);
+    void addDataHolder(DataHolder holder) {
+        decommission.holders.add(holder);
     }
 
-    void removeRemovalListener(NodeRemovalListener listener) {
-        removalListeners.remove(listener);
+    void removeDataHolder(DataHolder holder) {
+        decommission.holders.remove(holder);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -441,6 +501,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     /** Stops this node, but not the threads that it shares with other nodes in the class loader. */
     synchronized void deactivate() {
+        decommission.close();
         if (membership != null) {
             membership.close();
         }
@@ -524,6 +585,21 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Override
+    public Set<String> removedNodeNames() {
+        var names = new TreeSet<String>();
+        identity().ifPresent(loaded -> names.addAll(loaded.members().removed()));
+        // A listed node is still leaving, or is rejoining with an empty store.
+        links().forEach(link -> names.remove(link.name()));
+        names.remove(self.name());
+        return names;
+    }
+
+    @Override
+    public boolean isLeaving(String node) {
+        return listeners.leaving().contains(node);
+    }
+
+    @Override
     public Gossip gossip() {
         return gossip;
     }
@@ -542,6 +618,13 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     public Optional<String> unmetCondition() {
         if (!shutdownReason.isEmpty()) {
             return Optional.of("the cluster: " + shutdownReason);
+        }
+        if (isLeaving(self.name())) {
+            return Optional.of(
+                    "the cluster: "
+                            + (isRemoved()
+                                    ? Decommission.REMOVED_MESSAGE
+                                    : "this node is being decommissioned"));
         }
         if (settings.find().isEmpty()) {
             return Optional.of("the cluster: " + settings.error().orElse("no settings"));

@@ -35,6 +35,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,15 +62,21 @@ public final class ClusterProcedures implements ManagementProcedures {
                     .required(INTEGER, "nodes")
                     .required(STRING.list(), "unreachable")
                     .optional(INTEGER, "protocol_version")
-                    .optional(BOOLEAN, "discovering");
+                    .optional(STRING.list(), "removed")
+                    .optional(BOOLEAN, "discovering", "leaving");
     private static final Schema CONNECTION =
             object("ClusterConnection")
                     .required(STRING, "node")
                     .required(BOOLEAN, "connected")
-                    .optional(BOOLEAN, "left")
+                    .optional(BOOLEAN, "left", "leaving")
                     .optional(STRING, ADDRESS, "via")
                     .optional(INTEGER, "connections", "clock_skew_ms", "protocol_version")
                     .optional(mapOf(INTEGER), "channels");
+
+    private static final Schema DECOMMISSION =
+            object("DecommissionStatus")
+                    .required(STRING, "state")
+                    .required(STRING.list(), "reasons");
 
     private final ClusterComponent cluster;
     private final ListenerRegistration registration;
@@ -119,6 +126,23 @@ public final class ClusterProcedures implements ManagementProcedures {
                         .route("POST /services/leave_cluster")
                         .runs(this::leave),
                 onMaster(
+                                "cluster.decommission.start",
+                                "Move the data of a node to the others, then remove and stop it")
+                        .onNode()
+                        .route("POST /cluster/decommission")
+                        .runs(call -> CompletableFuture.runAsync(cluster.decommission()::start)),
+                onMaster(
+                                "cluster.decommission.status",
+                                "Get whether a node is a member, leaving or removed, and what it waits for")
+                        .onNode()
+                        .returns(DECOMMISSION)
+                        .route("GET /cluster/decommission")
+                        .answers(call -> decommissionStatus()),
+                onMaster("cluster.decommission.cancel", "Let a leaving node serve again")
+                        .onNode()
+                        .route("DELETE /cluster/decommission")
+                        .runs(call -> CompletableFuture.runAsync(cluster.decommission()::cancel)),
+                onMaster(
                                 "cluster.forget",
                                 "Remove a dead node from the cluster",
                                 required(NAME, STRING),
@@ -126,6 +150,15 @@ public final class ClusterProcedures implements ManagementProcedures {
                         .replicated()
                         .route("DELETE /cluster/members/{node}")
                         .runs(this::forget));
+    }
+
+    private Map<String, Object> decommissionStatus() {
+        Decommission.Status status = cluster.decommission().status();
+        return Map.of(
+                "state",
+                status.state().name().toLowerCase(Locale.ROOT),
+                "reasons",
+                status.reasons());
     }
 
     private List<String> members() {
@@ -142,21 +175,24 @@ public final class ClusterProcedures implements ManagementProcedures {
         info.put("nodes", cluster.reachableNodes().size());
         Stream<NodeLink> unreachable = cluster.links().stream().filter(link -> link.node() == null);
         info.put("unreachable", unreachable.map(NodeLink::name).toList());
+        info.put("removed", List.copyOf(cluster.removedNodeNames()));
+        info.put("leaving", cluster.isLeaving(cluster.self().name()));
         info.put("discovering", cluster.isDiscovering());
         info.put("protocol_version", cluster.protocolVersion());
         return info;
     }
 
     private List<Map<String, Object>> connections() {
-        return cluster.links().stream().map(ClusterProcedures::describe).toList();
+        return cluster.links().stream().map(this::describe).toList();
     }
 
-    private static Map<String, Object> describe(NodeLink link) {
+    private Map<String, Object> describe(NodeLink link) {
         var connection = new LinkedHashMap<String, Object>();
         connection.put("node", link.name());
         connection.put(ADDRESS, link.address());
         connection.put("connected", link.node() != null);
         connection.put("left", link.hasLeft());
+        connection.put("leaving", cluster.isLeaving(link.name()));
         connection.put("via", link.via().orElse(""));
         connection.put("connections", link.connectionCount());
         connection.put("channels", link.channelCounts());
@@ -182,7 +218,7 @@ public final class ClusterProcedures implements ManagementProcedures {
         if (cluster.reachableNodes().stream().anyMatch(node -> node.name().equals(name))) {
             throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
-                    "node '" + name + "' is reachable and cannot be removed",
+                    "node '" + name + "' is reachable; decommission it instead",
                     NAME);
         }
         if (cluster.links().stream().noneMatch(link -> link.name().equals(name))) {

@@ -8,6 +8,7 @@ import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.net.EventLoops;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterIdentity.Claim;
+import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
 import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
@@ -188,5 +189,15 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
         for (int i = 0; i < settings.length; i += 2) {
             properties.put(settings[i], settings[i + 1]);
         }
+    }
+
+    @Override
+    public CompletionStage<Void> resign(Set<String> remaining) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Resignation> resignation() {
+        return CompletableFuture.completedStage(Resignation.NONE);
     }
 }

@@ -287,8 +287,7 @@ class MembershipIT {
     @Test
     void evictsNodeAfterEvictionTimeout() {
         ClusterNodeFixture a = start("a", "node.eviction.timeout", "1s", "resume.timeout", "0");
-        var removed = new CopyOnWriteArrayList<String>();
-        a.cluster().addRemovalListener(removed::add);
+
         ClusterNodeFixture b = start("b", "seeds", a.address());
         ClusterNodeFixture c = start("c", "seeds", a.address());
         a.awaitReachable(b, c);
@@ -297,7 +296,8 @@ class MembershipIT {
         nodes.remove(c);
         c.crash();
 
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> removed.contains("c"));
+        await().atMost(ClusterNodeFixture.TIMEOUT)
+                .until(() -> a.cluster().removedNodeNames().contains("c"));
         assertThat(a.cluster().links()).extracting(NodeLink::name).containsExactly("b");
     }
 
@@ -305,8 +305,7 @@ class MembershipIT {
     void listsMembersOfStoreAndForgetsThemOnAllNodes() {
         ClusterNodeFixture a = start("a");
         ClusterNodeFixture b = start("b", "seeds", a.address()).sharingMembersWith(a);
-        var removed = new CopyOnWriteArrayList<String>();
-        b.cluster().addRemovalListener(removed::add);
+
         a.members().active().addAll(List.of("a", "b", "gone"));
         await().atMost(ClusterNodeFixture.TIMEOUT)
                 .until(() -> a.cluster().links().size() == 2 && b.cluster().links().size() == 2);
@@ -316,7 +315,8 @@ class MembershipIT {
         a.cluster().forget("gone").toCompletableFuture().join();
 
         assertThat(a.cluster().links()).extracting(NodeLink::name).containsExactly("b");
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> removed.contains("gone"));
+        await().atMost(ClusterNodeFixture.TIMEOUT)
+                .until(() -> b.cluster().removedNodeNames().contains("gone"));
         assertThat(b.cluster().links()).extracting(NodeLink::name).containsExactly("a");
     }
 

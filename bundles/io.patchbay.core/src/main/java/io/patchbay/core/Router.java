@@ -21,6 +21,7 @@ import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredPlugin;
@@ -90,6 +91,7 @@ public final class Router {
     private final AtomicReference<@Nullable Store> records = new AtomicReference<>();
     private final HandshakeService handshakeService;
     private final ClientConnections connections;
+    private final RouterHandover handover;
     private final DedicatedEventLoop localLoop = new DedicatedEventLoop("patchbay-local");
     private final ListenerRegistration localLoopWatch;
     private final DirectoryBinding directory;
@@ -102,6 +104,7 @@ public final class Router {
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
         handshakeService.setPluginsDeployed(context::pluginsDeployed);
         this.connections = new ClientConnections(context, handshakeService);
+        this.handover = new RouterHandover(context, realms, peerNodes, handshakeService.gate());
         applySettings(settings.load(properties));
         this.localLoopWatch = LoopWatchdog.watch(localLoop);
         this.directory = new DirectoryBinding(realms, handshakeService, context, localLoop);
@@ -261,6 +264,7 @@ public final class Router {
                 () -> {
                     boolean isolated = cluster.isIsolated();
                     handshakeService.gate().update();
+                    handover.resetIfCanceled();
                     if (!isolated) {
                         isRejoining.set(false);
                     } else if (!isRejoining.get()) {
@@ -302,6 +306,7 @@ public final class Router {
     /** Ends the isolation, which only the cluster bundle could otherwise end. */
     void onClusterAbsent() {
         handshakeService.gate().onClusterAbsent();
+        handover.resetIfCanceled();
     }
 
     /** Closes the sessions outside the master realm, whose access other nodes may have revoked. */
@@ -404,6 +409,10 @@ public final class Router {
 
     ClientConnections connections() {
         return connections;
+    }
+
+    List<DataHolder> newDataHolders() {
+        return handover.holders();
     }
 
     LocalSessions newLocalSessions() {

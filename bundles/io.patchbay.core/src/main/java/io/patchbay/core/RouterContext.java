@@ -46,6 +46,7 @@ final class RouterContext implements RouterHost {
             settings.limits().withOutboundBytes(settings.peerOutboundBytes());
     private volatile List<Serializer> orderedSerializers = List.of();
     private volatile boolean draining;
+    private volatile boolean isHandingOver;
 
     CoreSettings settings() {
         return settings;
@@ -169,5 +170,14 @@ final class RouterContext implements RouterHost {
     @Override
     public boolean isDraining() {
         return draining;
+    }
+
+    void setHandingOver(boolean value) {
+        isHandingOver = value;
+    }
+
+    @Override
+    public boolean isHandingOver() {
+        return isHandingOver;
     }
 }

@@ -12,6 +12,7 @@ import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.RealmTrafficView;
 import io.patchbay.core.session.PluginVetoes;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.traffic.TrafficSource;
@@ -73,6 +74,7 @@ public final class RouterServices {
                         router.drain();
                     }
                 });
+        router.newDataHolders().forEach(holder -> register(DataHolder.class, holder));
         register(MetricSource.class, router.newMetrics());
         register(SessionTerminator.class, router.realms());
         register(AuthorizerPlugins.class, new PluginVetoes(router.context()));

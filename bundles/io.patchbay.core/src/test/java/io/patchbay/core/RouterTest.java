@@ -26,6 +26,7 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredPlugin;
@@ -298,6 +299,7 @@ class RouterTest {
         private final Node self = new Node("n1", 1);
         private Set<Node> reachable = Set.of(self);
         private boolean isIsolated;
+        private boolean isLeaving;
         private Listener listener = nodes -> {};
 
         void change(boolean isolated, String... peerNames) {
@@ -331,6 +333,11 @@ class RouterTest {
         }
 
         @Override
+        public boolean isLeaving(String node) {
+            return isLeaving;
+        }
+
+        @Override
         public boolean isIsolated() {
             return isIsolated;
         }
@@ -356,6 +363,43 @@ class RouterTest {
         hello(router, loop, RouterKit.REALM).expectDisconnect(CloseReason.TRY_AGAIN_LATER);
         cluster.change(false);
         hello(router, loop, RouterKit.REALM).next(Message.Welcome.class);
+    }
+
+    @Test
+    void closesSessionsGraduallyWhileLeavingAndServesAfterCancellation() {
+        var cluster = new FakeCluster();
+        router.addCluster(cluster);
+        List<TestClient> clients =
+                Stream.generate(() -> hello(TestClient.ALL_ROLES)).limit(15).toList();
+        clients.forEach(client -> client.next(Message.Welcome.class));
+        clients.getFirst().publish("com.example.state", Dict.of("retain", true), Payload.EMPTY);
+        cluster.isLeaving = true;
+        cluster.change(false);
+
+        hello(TestClient.ALL_ROLES).expectDisconnect(CloseReason.TRY_AGAIN_LATER);
+        assertThat(cluster.isLocalOwner("relay")).isFalse();
+        assertThat(handOver(DataHolder.Kind.SESSIONS)).containsExactly("15 sessions are open");
+        assertThat(handOver(DataHolder.Kind.SESSIONS)).containsExactly("5 sessions are open");
+        assertThat(handOver(DataHolder.Kind.SESSIONS)).isEmpty();
+        clients.forEach(client -> client.expectDisconnect(CloseReason.RESTARTING));
+        assertThat(handOver(DataHolder.Kind.RETAINED_EVENTS)).hasSize(1);
+        assertThat(router.context().isHandingOver()).isTrue();
+
+        cluster.isLeaving = false;
+        cluster.change(false);
+        hello(TestClient.ALL_ROLES).next(Message.Welcome.class);
+        assertThat(router.context().isHandingOver()).isFalse();
+    }
+
+    private List<String> handOver(DataHolder.Kind kind) {
+        loop.runUntilIdle();
+        return router.newDataHolders().stream()
+                .filter(holder -> holder.kind() == kind)
+                .findAny()
+                .orElseThrow()
+                .handOver(Set.of("n2"))
+                .toCompletableFuture()
+                .join();
     }
 
     @Test

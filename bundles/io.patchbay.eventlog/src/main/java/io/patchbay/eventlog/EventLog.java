@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -405,15 +406,30 @@ final class EventLog {
                 error);
     }
 
-    /** Ends this node's stream, after its last event. */
+    /** Ends this node's stream. A further event begins another one. */
     void seal() {
         attempt(
                 parts -> {
                     if (hasLostEvents) {
                         reportLoss();
                     }
-                    storage.own().seal();
+                    if (!storage.own().isSealed()) {
+                        storage.own().seal();
+                    }
                 });
+    }
+
+    /** Seals this node's stream, and returns what the given nodes still lack. */
+    Optional<String> handOver(Set<String> remaining) {
+        seal();
+        String name = "the history of " + id.uri() + " in realm " + id.realm();
+        if (open == null) {
+            return Optional.of(name + " cannot be accessed: " + error);
+        }
+        List<String> behind = open.replication.nodesBehind(remaining);
+        return behind.isEmpty()
+                ? Optional.empty()
+                : Optional.of(name + " is being copied to " + String.join(", ", behind));
     }
 
     /** Returns whether the connected nodes have all events of this node, and the seal. */

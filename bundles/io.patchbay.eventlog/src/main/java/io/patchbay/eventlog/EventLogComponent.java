@@ -7,6 +7,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.store.MergeRule;
@@ -34,10 +35,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -54,8 +57,8 @@ import java.util.stream.Collectors;
                         name = "mergeRule",
                         service = MergeRule.class,
                         target = "(component.name=" + SubscriptionMergeRule.NAME + ")"),
-        service = {ManagementProcedures.class, MetricSource.class})
-public final class EventLogComponent implements ManagementProcedures, MetricSource {
+        service = {ManagementProcedures.class, MetricSource.class, DataHolder.class})
+public final class EventLogComponent implements ManagementProcedures, MetricSource, DataHolder {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogComponent.class);
     private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(3);
 
@@ -148,6 +151,16 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     @Override
     public Collection<ManagementProcedure> procedures() {
         return new HistoryProcedures(service).procedures();
+    }
+
+    @Override
+    public DataHolder.Kind kind() {
+        return DataHolder.Kind.HISTORY;
+    }
+
+    @Override
+    public CompletionStage<List<String>> handOver(Set<String> remaining) {
+        return service.handOverTo(remaining);
     }
 
     @Override

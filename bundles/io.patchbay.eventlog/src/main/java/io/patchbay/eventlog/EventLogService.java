@@ -783,6 +783,25 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         }
     }
 
+    /** See {@link io.patchbay.spi.cluster.DataHolder#handOver}. */
+    CompletableFuture<List<String>> handOverTo(Set<String> remaining) {
+        return submitRequest(
+                result -> {
+                    var pending =
+                            new ArrayList<>(
+                                    catalog.describeAllExcept(
+                                            logs.values().stream()
+                                                    .map(EventLog::dataId)
+                                                    .collect(Collectors.toSet())));
+                    if (!loaded.isDone()) {
+                        pending.add("the event history is loading");
+                    }
+                    logs.values().forEach(log -> log.handOver(remaining).ifPresent(pending::add));
+                    due.addAll(logs.values());
+                    result.complete(pending);
+                });
+    }
+
     /**
      * Refuses further events and seals the streams of this node.
      *

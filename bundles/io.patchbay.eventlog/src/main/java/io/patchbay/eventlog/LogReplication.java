@@ -16,10 +16,13 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -62,11 +65,12 @@ final class LogReplication {
         @Nullable Copy missed;
 
         List<Copy> confirmed = List.of();
+        List<Hole> unconfirmed = List.of();
         List<Hole> holes = List.of();
 
         boolean has(Batch batch) {
             return has(batch.stream, batch.end)
-                    && holes.stream()
+                    && unconfirmed.stream()
                             .noneMatch(
                                     hole ->
                                             hole.stream().equals(batch.stream)
@@ -116,6 +120,41 @@ final class LogReplication {
         return peers.values().stream().allMatch(peer -> peer.confirmed.contains(sealed));
     }
 
+    /** Returns the nodes that lack something of this copy, other than what they still write. */
+    List<String> nodesBehind(Set<String> nodes) {
+        var needed = new ArrayList<>(storage.streams());
+        nodes.forEach(node -> needed.remove(storage.latestOf(Keys.of(node))));
+        var behind = new TreeSet<>(nodes);
+        peers.forEach(
+                (peer, state) -> {
+                    if (needed.stream().allMatch(stream -> hasAll(state, stream))
+                            && state.holes.stream().noneMatch(this::canFill)) {
+                        behind.remove(peer.name());
+                    }
+                });
+        return List.copyOf(behind);
+    }
+
+    private static boolean hasAll(PeerState peer, LogStream stream) {
+        // A node deletes a stream once it has a later one, and has evicted all events.
+        return peer.confirmed.stream()
+                .filter(copy -> copy.stream().equals(stream.id()))
+                .findAny()
+                .map(copy -> copy.end() >= stream.end() && (copy.isSealed() || !stream.isSealed()))
+                .orElseGet(() -> stream.count() == 0 && peer.has(stream.id(), stream.end()));
+    }
+
+    private boolean canFill(Hole hole) {
+        LogStream stream = storage.streamsOf(hole.stream().origin()).get(hole.stream().epoch());
+        if (stream == null || !stream.id().equals(hole.stream())) {
+            return false;
+        }
+        long start = Math.max(hole.range().start(), stream.start());
+        Range ownHole = stream.holeAt(start);
+        return (ownHole == null ? start : ownHole.end())
+                < Math.min(hole.range().end(), stream.end());
+    }
+
     /** Acknowledges committed publications once a majority has them. */
     void awaitConfirmation(List<CompletableFuture<Void>> publications) {
         long deadline =
@@ -161,7 +200,8 @@ final class LogReplication {
             storage.beginEpochAfterLoss();
         }
         state.confirmed = fetch.copies();
-        state.holes = fetch.unconfirmed();
+        state.unconfirmed = fetch.unconfirmed();
+        state.holes = fetch.holes();
         long now = context.loop().nanoTime();
         if (state.fetchId != fetch.id()) {
             state.fetchId = fetch.id();

@@ -335,6 +335,9 @@ final class LogStorage implements AutoCloseable {
 
     /** Buffers an event that was published on this node. */
     void append(long publication, Uri topic, byte[] body) throws IOException {
+        if (own().isSealed()) {
+            beginEpoch(false); // the node was about to be decommissioned
+        }
         long order = orderClock.next();
         long index = own().nextIndex();
         var event = new LoggedEvent(publication, context.clock().millis(), topic, body);

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -163,22 +164,16 @@ record QueueFollower(
         }
     }
 
-    /** Takes over the queues of a node that was permanently removed from the cluster. */
-    void onNodeRemoved(String node) {
-        for (QueueReplica replica : replicas.all()) {
-            if (replica.queue.node().equals(node)) {
-                replica.isOrphan = true;
-                transfer(replica);
-            }
-        }
-    }
-
     /**
      * Fails over the replicas whose leader has been unreachable for too long: broadcasts each
      * replica's position, and starts the transfer at the next check.
      */
     void checkFailover() {
-        replicas.all().forEach(this::checkFailover);
+        Set<String> removed = peers.removedNames();
+        for (QueueReplica replica : replicas.all()) {
+            replica.isOrphan |= removed.contains(replica.queue.node());
+            checkFailover(replica);
+        }
     }
 
     private void checkFailover(QueueReplica replica) {

@@ -313,7 +313,7 @@ final class QueueLeader {
     private void checkFollower() throws IOException {
         QueuePeer current = follower;
         slowNodes.values().removeIf(since -> hasElapsed(since, SLOW_NODE_PAUSE));
-        if (current == null || !current.follows(name)) {
+        if (current == null || !canFollow(current)) {
             follower = null;
             if (!select(awaitedFollower::equals)
                     && (!isAwaitingFollower() || !waiters.isEmpty())
@@ -333,10 +333,19 @@ final class QueueLeader {
         }
     }
 
+    private boolean canFollow(QueuePeer peer) {
+        return peer.follows(name) && !peers.isLeaving(peer.node().name());
+    }
+
+    /** Returns whether the follower knows what is acknowledged, and would not send it again. */
+    boolean isFollowerCurrent() {
+        return follower == null || (!isInFlight && sentAckPosition == files.journal().start());
+    }
+
     private boolean select(Predicate<String> isEligible) throws IOException {
         List<Node> candidates =
                 peers.all().stream()
-                        .filter(peer -> peer.follows(name) && isEligible.test(peer.node().name()))
+                        .filter(peer -> canFollow(peer) && isEligible.test(peer.node().name()))
                         .map(QueuePeer::node)
                         .toList();
         QueuePeer chosen =
@@ -440,6 +449,9 @@ final class QueueLeader {
         replicas.acknowledge(queueId(), queue, progress.acknowledgedPosition(), progress.missing());
         if (node.equals(awaitedFollower)) {
             awaitedFollower = "";
+        }
+        if (peers.isLeaving(node) && peers.all().stream().noneMatch(this::canFollow)) {
+            release(peer); // no other follower will take its place
         }
         if (peer != follower || progress.sequence() != sequence) {
             return;

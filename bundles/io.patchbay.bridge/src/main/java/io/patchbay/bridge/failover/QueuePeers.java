@@ -60,6 +60,23 @@ final class QueuePeers {
         return current != null && !current.isDiscovering() && !current.isIsolated();
     }
 
+    /** Returns whether a node is being decommissioned. */
+    boolean isLeaving(String node) {
+        Cluster current = cluster;
+        return current != null && current.isLeaving(node);
+    }
+
+    /** Returns whether this node is being decommissioned. */
+    boolean isLeaving() {
+        return isLeaving(localNodeName);
+    }
+
+    /** Returns the names of the nodes that will not return with their queues. */
+    Set<String> removedNames() {
+        Cluster current = cluster;
+        return current == null ? Set.of() : current.removedNodeNames();
+    }
+
     void add(QueuePeer peer) {
         connected.put(peer.node().name(), peer);
     }

@@ -93,6 +93,15 @@ sealed interface QueueReplicationMessage {
     /** The bytes on the sender that still need a second copy, and the nodes that it reaches. */
     record Backlog(long bytes, Set<String> nodes) implements QueueReplicationMessage {}
 
+    /**
+     * Asks a node to add records of a leaving node to its own queue. It replies with {@link Moved}.
+     */
+    record Move(QueueId queue, long end, List<JournalRecord> records)
+            implements QueueReplicationMessage {}
+
+    /** States that the records before {@code end} are durable, unless there is an error. */
+    record Moved(QueueId queue, long end, String error) implements QueueReplicationMessage {}
+
     default byte[] encode() {
         var sink = new ByteSink();
         switch (this) {
@@ -130,6 +139,16 @@ sealed interface QueueReplicationMessage {
                 writeHeader(sink, 6, repair.queue);
                 sink.putLong(repair.end);
                 writeList(sink, repair.records, record -> writeRecord(sink, record));
+            }
+            case Move move -> {
+                writeHeader(sink, 9, move.queue);
+                sink.putLong(move.end);
+                writeList(sink, move.records, record -> writeRecord(sink, record));
+            }
+            case Moved moved -> {
+                writeHeader(sink, 10, moved.queue);
+                sink.putLong(moved.end);
+                writeString(sink, moved.error);
             }
             case BacklogQuery query -> {
                 sink.put(7);
@@ -188,6 +207,12 @@ sealed interface QueueReplicationMessage {
                             readList(buffer, () -> readRecord(buffer)));
             case 7 -> new BacklogQuery(buffer.get() != 0, readNames(buffer));
             case 8 -> new Backlog(buffer.getLong(), readNames(buffer));
+            case 9 ->
+                    new Move(
+                            readQueueId(buffer),
+                            buffer.getLong(),
+                            readList(buffer, () -> readRecord(buffer)));
+            case 10 -> new Moved(readQueueId(buffer), buffer.getLong(), readString(buffer));
             default -> null;
         };
     }

@@ -5,19 +5,22 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Backlog;
 import io.patchbay.bridge.failover.QueueReplicationMessage.BacklogQuery;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Fetch;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Move;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Moved;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Repair;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.OutboxReplica;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.queue.ReplicatedQueue;
+import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.cluster.NodeRemovalListener;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +52,7 @@ import java.util.function.UnaryOperator;
  * when their leader fails. The work runs on a dedicated loop that may block on disk I/O.
  * Thread-safe.
  */
-public final class QueueReplicator implements ClusterProtocol, NodeRemovalListener, AutoCloseable {
+public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueReplicator.class);
 
     /**
@@ -91,7 +94,13 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         private final QueueLeader leader;
         private final QueueFollower.Importer failoverTarget;
 
-        private ReplicationHandle(QueueLeader leader, QueueFollower.Importer failoverTarget) {
+        private final QueueMover mover;
+        private final MoveTarget moveTarget;
+
+        private ReplicationHandle(
+                QueueLeader leader, QueueFollower.Importer failoverTarget, MoveTarget moveTarget) {
+            this.mover = new QueueMover(leader, peers, loop);
+            this.moveTarget = moveTarget;
             this.leader = leader;
             this.failoverTarget = failoverTarget;
         }
@@ -161,7 +170,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
 
     private Optional<QueueFollower.Importer> findFailoverTarget(String mapping) {
         return Optional.ofNullable(localQueues.get(mapping))
-                .filter(queue -> isEnabled)
+                .filter(queue -> isEnabled || peers.isLeaving())
                 .map(queue -> queue.failoverTarget);
     }
 
@@ -183,6 +192,17 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
                 (source, records, isUrgent) -> {
                     List<QueuedEvent> events = source.toEvents(records, codec);
                     return target.takeOver(events, isUrgent).thenApply(done -> events.size());
+                },
+                move -> {
+                    List<QueuedEvent> events =
+                            OutboxReplica.toEvents(move.queue().journalId(), move.records(), codec);
+                    if (events.size() < move.records().size()) {
+                        throw new IOException("an event cannot be decoded");
+                    }
+                    if (!target.hasRoomFor(events)) {
+                        throw new IOException("the queue is full");
+                    }
+                    return target.takeOver(events, true);
                 });
     }
 
@@ -195,19 +215,31 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
                     List<DeadLetter> batch = source.toDeadLetters(records);
                     deadLetters.addFromQueue(batch);
                     return CompletableFuture.completedStage(batch.size());
+                },
+                move -> {
+                    deadLetters.addWithoutEviction(move.records());
+                    return CompletableFuture.completedStage(null);
                 });
     }
 
+    /** Adds the records of a leaving node to a local queue, without dropping any. */
+    private interface MoveTarget {
+        CompletionStage<Void> add(Move move) throws IOException;
+    }
+
     private ReplicationHandle register(
-            String name, ReplicatedQueue queue, QueueFollower.Importer importer) {
+            String name,
+            ReplicatedQueue queue,
+            QueueFollower.Importer importer,
+            MoveTarget moveTarget) {
         var leader = new QueueLeader(name, queue, peers, replicas, loop);
         var localQueue =
                 new ReplicationHandle(
                         leader,
                         (source, records, isUrgent) ->
                                 importer.takeOver(source, records, isUrgent)
-                                        .whenCompleteAsync(
-                                                (count, e) -> leader.onTakeover(), loop));
+                                        .whenCompleteAsync((count, e) -> leader.onTakeover(), loop),
+                        moveTarget);
         if (isEnabled && !queue.files().follower().isEmpty()) {
             queue.files().abandonHoles(0);
         }
@@ -415,6 +447,24 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
                     follower.onRepair(peer, repair);
                 }
             }
+            case Move move ->
+                    accept(move)
+                            .whenComplete(
+                                    (done, failure) ->
+                                            peer.send(
+                                                    new Moved(
+                                                            move.queue(),
+                                                            move.end(),
+                                                            failure == null
+                                                                    ? ""
+                                                                    : ErrorMessages.describe(
+                                                                            failure))));
+            case Moved moved -> {
+                ReplicationHandle queue = localQueues.get(moved.queue().name());
+                if (queue != null) {
+                    queue.mover.onMoved(peer, moved);
+                }
+            }
             case BacklogQuery query -> peer.send(backlog(query));
             case Backlog backlog -> gate.onBacklog(peer.node().name(), backlog);
         }
@@ -442,6 +492,13 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         if (isEnabled && queue != null) {
             queue.leader.onProgress(peer, progress);
             push(queue);
+        } else if (queue != null && peers.isLeaving(peer.node().name())) {
+            // A copy from before replication was disabled would keep that node from leaving.
+            peer.send(
+                    new QueueReplicationMessage.Release(
+                            progress.queue(),
+                            progress.queue().equals(queue.leader.queueId()),
+                            queue.leader.queue.files().missing()));
         }
     }
 
@@ -471,9 +528,47 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         peers.broadcast(mappings());
     }
 
-    @Override
-    public void onNodeRemoved(String node) {
-        execute(() -> follower.onNodeRemoved(node));
+    private CompletionStage<Void> accept(Move move) {
+        ReplicationHandle queue = localQueues.get(move.queue().name());
+        if (queue == null || peers.isLeaving()) {
+            return CompletableFuture.failedStage(
+                    new IOException(queue == null ? "the mapping does not run" : "it is leaving"));
+        }
+        try {
+            return queue.moveTarget.add(move);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    /**
+     * See {@link io.patchbay.spi.cluster.DataHolder#handOver}. Works even if replication is
+     * disabled.
+     */
+    public CompletableFuture<List<String>> handOver(Set<String> remaining) {
+        return CompletableFuture.supplyAsync(() -> moveQueues(remaining), loop);
+    }
+
+    private List<String> moveQueues(Set<String> remaining) {
+        var pending = new ArrayList<String>();
+        if (isClosed) {
+            pending.add("the bridge is stopping");
+        }
+        // Only its leader knows whether a replica is the last copy, and releases it if not.
+        peers.all().stream().filter(QueuePeer::isWritable).forEach(follower::reportReplicas);
+        replicas.all().stream()
+                .filter(replica -> !replica.isEmpty())
+                .forEach(
+                        replica -> pending.add("this node still holds a copy of " + replica.queue));
+        // Queues precede their dead letters, to which they can pass events meanwhile.
+        for (ReplicationHandle queue : new TreeMap<>(localQueues).values()) {
+            try {
+                queue.mover.handOver(remaining).ifPresent(pending::add);
+            } catch (IOException e) {
+                pending.add(queue.leader.queueId() + " cannot be read: " + e);
+            }
+        }
+        return pending;
     }
 
     /** Deletes the replicas of a mapping that does not run. Blocks. */

@@ -333,6 +333,21 @@ public abstract class RunningMapping implements AutoCloseable {
 
     public abstract QueueDepth queueDepth();
 
+    /** Describes the events of this mapping that the replicator cannot move to another node. */
+    public Optional<String> describeUnmovable() {
+        if (ownsDeadLetters && deadLetterReplication == null && deadLetters.size() > 0) {
+            return Optional.of(deadLetters.size() + " dead letters must be replayed or purged");
+        }
+        long count = eventsInMemory();
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(count + " events in memory must be delivered");
+    }
+
+    protected long eventsInMemory() {
+        return queueDepth().size();
+    }
+
     /** Returns the number of events left on disk. Call after closing the mapping. */
     public long remainingEvents() throws IOException {
         return deadLetters.size();

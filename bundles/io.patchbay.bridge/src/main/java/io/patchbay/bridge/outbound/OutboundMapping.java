@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.failover.FailoverTarget;
 import io.patchbay.bridge.failover.QueueReplicator.ReplicationHandle;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
@@ -50,7 +51,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** A mapping that sends events published on this node to a broker. */
-public final class OutboundMapping extends RunningMapping {
+public final class OutboundMapping extends RunningMapping implements FailoverTarget {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundMapping.class);
 
     private static final int REPLAY_BATCH_SIZE = 1000;
@@ -133,7 +134,7 @@ public final class OutboundMapping extends RunningMapping {
      */
     private @Nullable ReplicationHandle startReplication(Outbox currentOutbox) {
         return currentOutbox instanceof DurableOutbox durable
-                ? context.replicator().replicate(dataId, durable, this::takeOver)
+                ? context.replicator().replicate(dataId, durable, this)
                 : null;
     }
 
@@ -141,7 +142,8 @@ public final class OutboundMapping extends RunningMapping {
      * Enqueues events from a failed node, reserving half of the queue capacity for local publishers
      * unless it is urgent.
      */
-    private CompletionStage<Void> takeOver(List<QueuedEvent> events, boolean isUrgent) {
+    @Override
+    public CompletionStage<Void> takeOver(List<QueuedEvent> events, boolean isUrgent) {
         OutboxWriter.Worker worker = activeWorker;
         if (worker == null
                 || !(outbox instanceof DurableOutbox queue)
@@ -150,6 +152,27 @@ public final class OutboundMapping extends RunningMapping {
                     new IOException("the queue is not open or is more than half full"));
         }
         return worker.takeOver(queue, events).thenRun(() -> stats.takenOver.add(events.size()));
+    }
+
+    @Override
+    public boolean hasRoomFor(List<QueuedEvent> events) {
+        Outbox queue = outbox;
+        long bytes = events.stream().mapToLong(QueuedEvent::memoryBytes).sum();
+        // An empty queue accepts one event of any size.
+        return queue != null
+                && (queue.bytes() + bytes <= spec().queue().bytesMax()
+                        || (queue.size() == 0 && events.size() == 1));
+    }
+
+    @Override
+    public Optional<String> describeUnmovable() {
+        return outbox == null ? Optional.of("its queue is not open") : super.describeUnmovable();
+    }
+
+    @Override
+    protected long eventsInMemory() {
+        return subscription.writer().unwrittenEvents()
+                + (outbox instanceof MemoryOutbox queue ? queue.size() : 0);
     }
 
     private CompletableFuture<Void> enqueue(List<QueuedEvent> events) {

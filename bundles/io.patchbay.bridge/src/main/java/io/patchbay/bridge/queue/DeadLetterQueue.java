@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -174,6 +175,25 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         add(batch, true);
     }
 
+    /** Returns those records of this queue that are dead letters and have not been removed. */
+    public synchronized List<JournalRecord> retainExisting(List<JournalRecord> records)
+            throws IOException {
+        refreshIndex();
+        return records.stream().filter(record -> index.containsKey(record.position())).toList();
+    }
+
+    /** Appends the records of another queue durably, or throws if that would evict an entry. */
+    public synchronized void addWithoutEviction(List<JournalRecord> records) throws IOException {
+        if (bytes + records.stream().mapToLong(record -> record.end() - record.position()).sum()
+                > limitBytes) {
+            throw new IOException("the dead-letter queue is full");
+        }
+        add(
+                records.stream()
+                        .map(record -> decode(record.position(), ByteBuffer.wrap(record.bytes())))
+                        .toList());
+    }
+
     private static long maxBytesOf(DeadLetter entry) {
         return HEADER_BYTES
                 + 3L * Math.min(entry.cause().length(), MAX_CAUSE_LENGTH)
@@ -263,7 +283,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
 
     static DeadLetter decode(long id, ByteBuffer record) {
         long time = record.position(1).getLong();
-        byte[] cause = new byte[record.getInt()];
+        byte[] cause = new byte[Objects.checkIndex(record.getInt(), record.remaining() + 1)];
         record.get(cause);
         byte[] content = new byte[record.remaining()];
         record.get(content);

@@ -103,6 +103,13 @@ public final class OutboxReplica implements ReplicatedQueue, AutoCloseable {
     /** Decodes records of a queue. The events keep the IDs that they have on the leader. */
     public List<QueuedEvent> toEvents(List<JournalRecord> records, QueuedEventCodec codec)
             throws IOException {
+        return toEvents(journalId, records, codec);
+    }
+
+    /** Decodes records of the queue with the given journal ID. */
+    public static List<QueuedEvent> toEvents(
+            long journalId, List<JournalRecord> records, QueuedEventCodec codec)
+            throws IOException {
         var events = new ArrayList<QueuedEvent>();
         for (JournalRecord record : records) {
             String id = QueueJournal.eventId(journalId, record.end());

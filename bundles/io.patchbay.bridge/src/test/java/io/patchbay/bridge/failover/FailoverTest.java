@@ -263,7 +263,7 @@ class FailoverTest {
         cluster.advance(REPLICATION_DELAY);
         cluster.kill("n1");
 
-        second.replicator().onNodeRemoved("n1");
+        cluster.removed.add("n1");
         cluster.advanceSeconds(1);
         sendAll();
 

@@ -135,7 +135,7 @@ class QueueDurabilityTest {
         assertThat(incidents()).isGreaterThan(before);
 
         cluster.kill(other);
-        node(damaged).replicator().onNodeRemoved(other);
+        cluster.removed.add(other);
         cluster.advanceSeconds(1);
 
         assertThat(drain(damaged)).containsOnly("a", "b");

@@ -4,6 +4,8 @@ import io.patchbay.bridge.failover.QueueReplicationMessage.Backlog;
 import io.patchbay.bridge.failover.QueueReplicationMessage.BacklogQuery;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Fetch;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Mappings;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Move;
+import io.patchbay.bridge.failover.QueueReplicationMessage.Moved;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Progress;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Records;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Release;
@@ -51,6 +53,10 @@ class QueueReplicationCompatibilityTest extends ClusterCodecContract {
                 new Fetch(QUEUE, 1, 2).encode(),
                 "repair",
                 new Repair(QUEUE, 2, List.of(record)).encode(),
+                "move",
+                new Move(QUEUE, 2, List.of(record)).encode(),
+                "moved",
+                new Moved(QUEUE, 2, "full").encode(),
                 "backlog-query",
                 new BacklogQuery(true, Set.of("n1")).encode(),
                 "backlog",

@@ -44,6 +44,10 @@ final class SimulatedCluster {
     private final ManualLoop clock = loops.next();
     private long bootCount;
 
+    final Set<String> leaving = new HashSet<>();
+    final Set<String> removed = new HashSet<>();
+    Duration failoverTimeout = FAILOVER_TIMEOUT;
+
     /** The IDs of the events received by the broker. */
     final List<String> ids = new ArrayList<>();
 
@@ -73,7 +77,7 @@ final class SimulatedCluster {
                             nodeDirectory.resolve("replicas"),
                             mapping -> "shop",
                             NO_FORMATS,
-                            FAILOVER_TIMEOUT,
+                            failoverTimeout,
                             loop);
             replicator.connect(this);
             outbox = new DurableOutbox(queue, OWNER, NO_FORMATS);
@@ -157,6 +161,16 @@ final class SimulatedCluster {
                 }
             }
             return reachable;
+        }
+
+        @Override
+        public boolean isLeaving(String node) {
+            return leaving.contains(node);
+        }
+
+        @Override
+        public Set<String> removedNodeNames() {
+            return removed;
         }
 
         @Override

@@ -43,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
@@ -69,7 +70,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private static final int IDLE_HEARTBEATS = 10;
 
     /** The keys of the {@link #status} message. */
-    static final Set<String> STATUS_KEYS = Set.of("identity", "bootstrap", "time");
+    static final Set<String> STATUS_KEYS = Set.of("identity", "bootstrap", "time", "leaving");
 
     final ProtocolChannels channels;
     final IndirectPaths indirectPaths;
@@ -90,6 +91,7 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     private BootstrapVote announcedVote = BootstrapVote.WAIT;
     private volatile int idleHeartbeatFactor = 1;
     private boolean hasJoined;
+    private boolean isLeaving;
     private boolean hasConnected;
     private boolean persistenceDisabled;
     private final ProblemReporter problems = new ProblemReporter();
@@ -618,6 +620,10 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
                 throw e;
             }
         }
+        if (message.has("leaving")) {
+            link.leaving = List.of(message.get("leaving").split(" "));
+            publishLeaving();
+        }
         if (message.has("bootstrap")) {
             link.vote(BootstrapVote.parse(message.get("bootstrap")));
         }
@@ -686,10 +692,14 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         }
     }
 
-    /** Builds the status message: the cluster identity, the bootstrap vote and the time. */
+    /**
+     * Builds the status message: the cluster identity, the bootstrap vote, the leaving nodes and
+     * the time.
+     */
     synchronized ControlMessage status() {
         return ControlMessage.of("identity", bootstrap.claim().encode())
                 .with("bootstrap", announcedVote.name())
+                .with("leaving", String.join(" ", reachability.listeners().leaving()))
                 .with("time", System.currentTimeMillis());
     }
 
@@ -703,10 +713,37 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         reachable.add(self.node());
         known.stream().map(NodeLink::node).filter(Objects::nonNull).forEach(reachable::add);
         idleHeartbeatFactor = Math.ceilDiv(reachable.size(), IDLE_HEARTBEATS);
+        publishLeaving();
         reachability.onMembershipChanged(Set.copyOf(reachable), known.size() + 1, isJoining());
         reportUnreachable(known);
         saveKnownNodes();
         announceBootstrapState();
+    }
+
+    /** Announces whether this node is being decommissioned. */
+    public synchronized void setLeaving(boolean value) {
+        isLeaving = value;
+        publishLeaving();
+    }
+
+    private void publishLeaving() {
+        var names = new TreeSet<String>();
+        all().stream()
+                .filter(link -> link.leaving.contains(link.name()))
+                .forEach(link -> names.add(link.name()));
+        if (isLeaving) {
+            names.add(self.node().name());
+        }
+        if (!closed && !names.equals(reachability.listeners().leaving())) {
+            reachability.listeners().setLeaving(names);
+            broadcastStatus();
+        }
+    }
+
+    /** Returns whether a reachable node has confirmed that this one is leaving. */
+    public synchronized boolean hasConfirmedLeaving(String name) {
+        NodeLink link = links.get(name);
+        return link != null && link.node() != null && link.leaving.contains(self.node().name());
     }
 
     private void reportUnreachable(List<NodeLink> known) {

@@ -28,6 +28,7 @@ public final class MembershipListeners {
     private final Executor executor;
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
     private volatile View view;
+    private volatile Set<String> leaving = Set.of();
 
     /**
      * @param executor runs the notifications; must be serial
@@ -46,6 +47,16 @@ public final class MembershipListeners {
         executor.execute(() -> registrations.forEach(Registration::notifyIfChanged));
     }
 
+    /** Returns the names of the nodes that are being decommissioned. */
+    public Set<String> leaving() {
+        return leaving;
+    }
+
+    public void setLeaving(Set<String> names) {
+        leaving = names;
+        executor.execute(() -> registrations.forEach(Registration::notifyIfChanged));
+    }
+
     public ListenerRegistration watch(Listener listener) {
         var registration = new Registration(listener);
         registration.notifyIfChanged();
@@ -57,6 +68,7 @@ public final class MembershipListeners {
     private final class Registration implements ListenerRegistration {
         private final Listener listener;
         private @Nullable View lastNotified;
+        private Set<String> lastLeaving = Set.of();
 
         Registration(Listener listener) {
             this.listener = listener;
@@ -64,7 +76,8 @@ public final class MembershipListeners {
 
         synchronized void notifyIfChanged() {
             View current = view;
-            if (!current.equals(lastNotified)) {
+            if (!current.equals(lastNotified) || !leaving.equals(lastLeaving)) {
+                lastLeaving = leaving;
                 lastNotified = current;
                 try {
                     listener.changed(current.reachableNodes());

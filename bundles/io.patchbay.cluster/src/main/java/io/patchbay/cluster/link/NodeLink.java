@@ -101,6 +101,9 @@ public final class NodeLink {
     private volatile int version = ProtocolVersions.SUPPORTED.oldest();
     private BootstrapVote vote = BootstrapVote.WAIT;
 
+    /** The nodes that this one knows to be leaving, according to its latest status. */
+    List<String> leaving = List.of();
+
     /** The {@link System#nanoTime} at which the node was last a member. */
     private long lastMemberNanos = System.nanoTime();
 

@@ -56,6 +56,10 @@ public final class PartitionMonitor {
         }
     }
 
+    MembershipListeners listeners() {
+        return listeners;
+    }
+
     /** Returns whether this node is still searching for other nodes. */
     public boolean isDiscovering() {
         return listeners.view().discovering();

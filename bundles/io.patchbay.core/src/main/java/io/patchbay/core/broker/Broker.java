@@ -363,6 +363,12 @@ public final class Broker {
         if (options == null) {
             return;
         }
+        // The router's own events are rare, and have no publisher that could use another node.
+        if (session.context().isHandingOver()
+                && !(isSilent && received.topic().toString().startsWith("bondy."))) {
+            validator.reject(WampError.UNAVAILABLE, "this node is leaving the cluster");
+            return;
+        }
         if (!policy.handOffMemory().admits(received)) {
             validator.reject(WampError.UNAVAILABLE, HandOffMemory.EXHAUSTED);
             return;

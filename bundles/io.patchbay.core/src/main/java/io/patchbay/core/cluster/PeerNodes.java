@@ -103,6 +103,16 @@ public final class PeerNodes implements ClusterPeerView {
                 .anyMatch(i -> peers.get(i).isReachable() && advertisers[i].isCaughtUp());
     }
 
+    /**
+     * Returns whether a node has the events that were retained before a {@link System#nanoTime}.
+     */
+    public synchronized boolean hasRetainedEvents(String node, Realm realm, long nanos) {
+        return realm.broker().retainedDigest() == 0
+                || IntStream.range(0, peers.size())
+                        .filter(i -> peers.get(i).node().name().equals(node))
+                        .anyMatch(i -> advertisers[i].retainedEvents().isShared(realm, nanos));
+    }
+
     /** Notifies the realms that the peer can now be queried. */
     void onPeerReachable(PeerNode peer) {
         realms.get().all().forEach(realm -> realm.meta().onNodeReachable(peer.node()));

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -54,6 +55,12 @@ final class RetainedEventExchange {
 
     /** The topics that have yet to be offered to the peer. */
     private final Map<Uri, Iterator<Uri>> offers = new HashMap<>();
+
+    /** When each of the offers began. */
+    private final Map<Uri, Long> offerNanos = new HashMap<>();
+
+    /** The latest time at which the peer is known to have had all events. Thread-safe. */
+    private final Map<Realm, Long> sharedNanos = Collections.synchronizedMap(new WeakHashMap<>());
 
     private Iterator<Realm> realms = Collections.emptyIterator();
     private EventLoopExecutor.@Nullable Timer timer;
@@ -117,6 +124,15 @@ final class RetainedEventExchange {
         return fetches.values().stream().noneMatch(fetch -> fetch.isInitial);
     }
 
+    /**
+     * Returns whether the peer has the events that were retained before a {@link System#nanoTime}.
+     * Thread-safe.
+     */
+    boolean isShared(Realm realm, long nanos) {
+        Long shared = sharedNanos.get(realm);
+        return shared != null && shared - nanos > 0;
+    }
+
     /** Sends the digest of a realm, unless it has no retained events. */
     void announce(Realm realm) {
         long digest = realm.broker().retainedDigest();
@@ -127,7 +143,11 @@ final class RetainedEventExchange {
 
     void onDigest(Realm realm, long digest) {
         Uri name = realm.clusterName();
+        long now = System.nanoTime();
         long local = realm.broker().retainedDigest();
+        if (digest == local) {
+            sharedNanos.put(realm, now);
+        }
         boolean isInitial = !channel.advertiser.isSynced();
         Fetch previous = finished.get(name);
         if (digest == local
@@ -223,6 +243,7 @@ final class RetainedEventExchange {
     private List<RetainedVersion> nextPage(Uri name, @Nullable Realm realm) {
         var page = new ArrayList<RetainedVersion>();
         if (realm != null) {
+            offerNanos.putIfAbsent(name, System.nanoTime());
             Iterator<Uri> topics =
                     offers.computeIfAbsent(name, key -> realm.broker().retainedTopics());
             int bytes = 0;
@@ -236,6 +257,10 @@ final class RetainedEventExchange {
         }
         if (page.isEmpty()) {
             offers.remove(name);
+            Long began = offerNanos.remove(name);
+            if (realm != null && began != null) {
+                sharedNanos.put(realm, began);
+            }
         }
         return page;
     }

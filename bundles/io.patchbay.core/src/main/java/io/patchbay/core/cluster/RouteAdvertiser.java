@@ -228,6 +228,10 @@ final class RouteAdvertiser {
         return isSynced() && channel.retainedEvents.isSynced();
     }
 
+    RetainedEventExchange retainedEvents() {
+        return channel.retainedEvents;
+    }
+
     /** Handles SYNC_BARRIER. Runs on the event loop. */
     void onSyncBarrier() {
         syncRequestsReceived++;

@@ -27,6 +27,9 @@ public final class ServingGate {
     public static final String ISOLATED =
             "this node is isolated: too few cluster nodes are reachable";
 
+    /** The message for clients while this node is being decommissioned. */
+    public static final String LEAVING = "this node is leaving the cluster";
+
     private static final String DISCOVERING = "this node is looking for other nodes";
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
@@ -40,6 +43,7 @@ public final class ServingGate {
     private final RealmRegistry realms;
     private volatile CatchUpGate catchUp = new CatchUpGate(System::nanoTime);
     private volatile boolean isIsolated;
+    private volatile boolean isLeaving;
     private @Nullable Binding binding;
     private boolean isCheckScheduled;
 
@@ -77,6 +81,7 @@ public final class ServingGate {
     public void onClusterAbsent() {
         catchUp = new CatchUpGate(System::nanoTime);
         isIsolated = false;
+        isLeaving = false;
         update();
     }
 
@@ -121,6 +126,7 @@ public final class ServingGate {
                     cluster.minimumNodes());
         }
         isIsolated = isCutOff;
+        isLeaving = cluster.isLeaving(cluster.self().name());
     }
 
     private boolean isDecided() {
@@ -148,7 +154,15 @@ public final class ServingGate {
 
     /** Returns why this node does not serve the clients of a realm, or empty if it does. */
     public Optional<String> refusal(Uri realm) {
-        return realm.equals(RealmDirectory.MASTER) ? Optional.empty() : unmetCondition();
+        if (realm.equals(RealmDirectory.MASTER)) {
+            return Optional.empty();
+        }
+        return isLeaving ? Optional.of(LEAVING) : unmetCondition();
+    }
+
+    /** Returns whether this node is being decommissioned. */
+    public boolean isLeaving() {
+        return isLeaving;
     }
 
     /**

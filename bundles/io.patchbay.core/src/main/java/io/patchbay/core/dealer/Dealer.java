@@ -16,6 +16,7 @@ import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.support.trace.Span;
@@ -226,7 +227,9 @@ public final class Dealer {
     private void startForwardedCall(DealerSession state, Call message) {
         RouterSession caller = state.session();
         long request = message.request();
-        if (caller.context().isDraining()) {
+        if (caller.context().isDraining()
+                || (caller.context().isHandingOver()
+                        && !caller.realm().equals(RealmDirectory.MASTER))) {
             CallerSide.returnToOrigin(
                     caller, request, message.payload(), WampError.UNAVAILABLE, SHUTTING_DOWN);
             return;

@@ -308,12 +308,22 @@ public final class Realm implements RealmPeers {
      * @param details the GOODBYE details
      */
     public void killAllSessions(Uri reason, Dict details) {
+        killSessionsIf(member -> true, reason, details);
+    }
+
+    /** Ends the untrusted sessions that pass a test, which runs on their event loops. */
+    public void killSessionsIf(Predicate<RealmSession> condition, Uri reason, Dict details) {
         forEachSession(
                 member -> {
-                    if (!member.session().isTrusted()) {
+                    if (!member.session().isTrusted() && condition.test(member)) {
                         member.session().shutDownOnLoop(reason, details);
                     }
                 });
+    }
+
+    /** Returns the number of sessions that {@link #killAllSessions} would end. */
+    public long countUntrustedSessions() {
+        return sessions.values().stream().filter(member -> !member.session().isTrusted()).count();
     }
 
     /** Adds a session and applies any realm change that happened since it was created. */

@@ -44,6 +44,13 @@ public interface SessionContext {
     /** Returns whether the router is shutting down and rejects new calls. */
     boolean isDraining();
 
+    /**
+     * Returns whether a leaving node has closed its clients, and now refuses the work of plug-ins.
+     */
+    default boolean isHandingOver() {
+        return false;
+    }
+
     /** Returns whether local callees are preferred when the invocation policy allows it. */
     default boolean prefersLocalCallees() {
         return false;

@@ -5,6 +5,7 @@ import io.patchbay.api.listener.ListenerRegistration;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -25,6 +26,19 @@ public interface Cluster {
     /** Returns the names of the members that are stopped or unreachable, and not yet forgotten. */
     default Set<String> unreachableNodeNames() {
         return Set.of();
+    }
+
+    /** Returns the names of the nodes that were removed from the cluster and have not rejoined. */
+    default Set<String> removedNodeNames() {
+        return Set.of();
+    }
+
+    /**
+     * Returns whether a reachable node, or this one, is being decommissioned. It then admits no
+     * clients and owns no tasks. The listeners are notified of a change.
+     */
+    default boolean isLeaving(String node) {
+        return false;
     }
 
     /**
@@ -54,12 +68,14 @@ public interface Cluster {
      * @param task the task name
      */
     default Node owner(String task) {
-        return RendezvousHash.of(reachableNodes(), task).orElse(self());
+        List<Node> staying =
+                reachableNodes().stream().filter(node -> !isLeaving(node.name())).toList();
+        return RendezvousHash.of(staying, task).orElse(self());
     }
 
     /** Returns whether the local node owns the task. Always {@code false} during discovery. */
     default boolean isLocalOwner(String task) {
-        return !isDiscovering() && self().equals(owner(task));
+        return !isDiscovering() && !isLeaving(self().name()) && self().equals(owner(task));
     }
 
     /**

@@ -89,6 +89,28 @@ public interface ClusterIdentity {
      */
     CompletionStage<Void> expel(String node);
 
+    /** How far this node has removed itself from the member list. */
+    enum Resignation {
+        /** It has not resigned. */
+        NONE,
+        /** It has resigned, which is permanent. The store refuses commits. */
+        PENDING,
+        /** Another node has stored the resignation. */
+        CONFIRMED
+    }
+
+    /**
+     * Removes this node from the member list, but only if the given nodes have all its records. The
+     * stage completes in either case, and fails if the store cannot be written.
+     */
+    CompletionStage<Void> resign(Set<String> remaining);
+
+    /**
+     * Returns the state after all earlier calls of {@link #resign}, including those before a
+     * restart.
+     */
+    CompletionStage<Resignation> resignation();
+
     /** Returns the name under which this node is a member, or empty if it does not replicate. */
     Optional<String> memberName();
 

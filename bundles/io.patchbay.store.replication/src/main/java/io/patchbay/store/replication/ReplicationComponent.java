@@ -10,6 +10,7 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.MergeRule;
@@ -96,6 +97,7 @@ public final class ReplicationComponent
             // component in a cycle, after which Declarative Services may never bind the cluster.
             register(ClusterProtocol.class, this);
             register(ClusterIdentity.class, started);
+            register(DataHolder.class, DataHolder.of(DataHolder.Kind.RECORDS, started::handOver));
         }
         return started;
     }

@@ -4,6 +4,7 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterIdentity;
+import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
 import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.LocalStore;
@@ -334,7 +335,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         // No minimum applies, because operators need the master realm of an isolated node.
         discoveredPeers.ifPresent(nodes -> catchUp.update(nodes, channels::isSynced, 0));
         if (state.isExpelled()) {
-            if (!wasExpelled) {
+            if (!wasExpelled && !replica.hasResigned()) {
                 fence();
             }
         } else if (!isOpening && !isOpen) {
@@ -411,6 +412,31 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         return running == null
                 ? CompletableFuture.completedStage(null)
                 : running.submitAndCommit(replica -> replica.expel(removedNode));
+    }
+
+    @Override
+    public CompletionStage<Void> resign(Set<String> remaining) {
+        return replicator().orElseThrow().submitAndCommit(replica -> replica.resign(remaining));
+    }
+
+    @Override
+    public CompletionStage<Resignation> resignation() {
+        Replicator running = replicator;
+        return running == null
+                ? CompletableFuture.completedStage(Resignation.NONE)
+                : running.query(Replica::pollResignation);
+    }
+
+    /** See {@link io.patchbay.spi.cluster.DataHolder#handOver}. */
+    CompletionStage<List<String>> handOver(Set<String> remaining) {
+        return replicator()
+                .orElseThrow()
+                .query(
+                        replica ->
+                                replica.protocol().handOver(remaining)
+                                        ? List.of()
+                                        : List.of(
+                                                "other nodes have not confirmed the latest records"));
     }
 
     /** Registers a channel to another node. Runs on the channel's event loop. */

@@ -26,6 +26,7 @@ import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
@@ -41,6 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs the local replica on a dedicated thread. Each iteration applies a batch of tasks, persists
@@ -185,10 +187,15 @@ final class Replicator implements AutoCloseable {
 
     /** Returns up to {@code limit} records whose concurrent versions differ. */
     CompletionStage<List<RecordConflict>> conflicts(int limit) {
-        var result = new AtomicReference<List<RecordConflict>>(List.of());
+        return query(replica -> replica.conflicts(limit));
+    }
+
+    /** Queues an idempotent action, and returns its result. */
+    <T> CompletionStage<T> query(Function<Replica, T> action) {
+        var result = new AtomicReference<T>();
         var done = new CompletableFuture<Void>();
-        add(new Task(TaskType.CONTROL, replica -> result.set(replica.conflicts(limit)), done));
-        return done.thenApply(ignored -> result.get());
+        add(new Task(TaskType.CONTROL, replica -> result.set(action.apply(replica)), done));
+        return done.thenApply(ignored -> Objects.requireNonNull(result.get()));
     }
 
     /** Queues a local change. The future completes once it is durable. */
@@ -360,6 +367,12 @@ final class Replicator implements AutoCloseable {
             batch.removeIf(Task::awaitsImport);
         }
         store.failure().ifPresent(cause -> failWrites(batch, cause));
+        if (replica.hasResigned()) {
+            failWrites(
+                    batch,
+                    new StoreException(
+                            StoreException.Reason.STOPPED, "this node was decommissioned", null));
+        }
         batch.forEach(task -> task.action().accept(replica));
         if (nextTick - System.nanoTime() <= 0) {
             nextTick = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MS);

@@ -329,6 +329,34 @@ public final class DataCatalog implements AutoCloseable {
                 .whenComplete((done, failure) -> awaitedDeletions.remove(deleted));
     }
 
+    /** Describes the data that is not open, and can therefore not be moved to another node. */
+    public synchronized List<String> describeAllExcept(Set<String> open) {
+        var descriptions = new ArrayList<String>();
+        entries.forEach(
+                (id, entry) -> {
+                    if (!open.contains(id)) {
+                        descriptions.add(
+                                describe(id, entry)
+                                        + (entry.isDetached
+                                                ? " is detached; restore its owner, or run 'patchbay detached purge "
+                                                        + qualify(id)
+                                                        + "'"
+                                                : " is not open"));
+                    }
+                });
+        return descriptions;
+    }
+
+    /** Returns whether the file of a closed catalog lists data, or is too damaged to tell. */
+    public static boolean mayListData(Path file) {
+        try {
+            return !Files.notExists(file)
+                    && readLines(file).stream().anyMatch(json -> !json.has("purge"));
+        } catch (IOException | InvalidJsonException | RuntimeException e) {
+            return true;
+        }
+    }
+
     /** Returns the detached data of all components. Does not block. */
     public static List<Detached> listDetached() {
         return OPEN.stream()
@@ -621,13 +649,7 @@ public final class DataCatalog implements AutoCloseable {
             return;
         }
         try {
-            String[] lines = Files.readString(file).split("\n", 2);
-            if (lines.length < 2 || !lines[0].equals(checksum(lines[1]))) {
-                throw new IOException("the checksum does not match");
-            }
-            for (String line : lines[1].lines().toList()) {
-                load(ConfigReader.of("", Json.read(line.getBytes(StandardCharsets.UTF_8))));
-            }
+            readLines(file).forEach(this::load);
         } catch (IOException | InvalidJsonException | RuntimeException e) {
             LOG.warn(
                     "Failed to read {}: {}; rebuilding it from the directories",
@@ -635,6 +657,19 @@ public final class DataCatalog implements AutoCloseable {
                     e.toString());
             isChanged = true;
         }
+    }
+
+    private static List<ConfigReader> readLines(Path file)
+            throws IOException, InvalidJsonException {
+        String[] lines = Files.readString(file).split("\n", 2);
+        if (lines.length < 2 || !lines[0].equals(checksum(lines[1]))) {
+            throw new IOException("the checksum does not match");
+        }
+        var objects = new ArrayList<ConfigReader>();
+        for (String line : lines[1].lines().toList()) {
+            objects.add(ConfigReader.of("", Json.read(line.getBytes(StandardCharsets.UTF_8))));
+        }
+        return objects;
     }
 
     private void load(ConfigReader json) {

@@ -364,7 +364,10 @@ public final class AntiEntropyProtocol {
         Status status = reported.compact(store.context());
         if (members.isExpelled(status.actor())) {
             counters.increment(ReplicationAnomaly.EXPELLED);
-            send(node, new Expelled(status.actor()));
+            // Two nodes that resign together must not confirm it to each other.
+            if (!replica.hasResigned()) {
+                send(node, new Expelled(status.actor()));
+            }
             return;
         }
         peer.status = status;
@@ -455,7 +458,28 @@ public final class AntiEntropyProtocol {
                 : hasRecords;
     }
 
-    private void pollAllPeers() {
+    /**
+     * Returns whether each of the nodes has reported all changes of this replica, and polls them if
+     * not. Changes that those nodes wrote do not count, because they may never cease.
+     */
+    public boolean handOver(Set<String> remaining) {
+        CausalContext needed = store.context();
+        for (ActorId member : members.active()) {
+            if (remaining.contains(member.node()) && connectedPeer(member) != null) {
+                needed = needed.without(CausalContext.EMPTY.with(member, needed.of(member)));
+            }
+        }
+        for (String node : remaining) {
+            PeerState peer = peers.get(node);
+            if (peer == null || !peer.isBootstrapped() || !peer.context().covers(needed)) {
+                pollAllPeers();
+                return false;
+            }
+        }
+        return replica.isBootstrapped() && !remaining.isEmpty();
+    }
+
+    void pollAllPeers() {
         peers.keySet().forEach(node -> send(node, localStatus(node, true)));
     }
 
@@ -704,7 +728,7 @@ public final class AntiEntropyProtocol {
         if (context.dissemination().isPeriodic()) {
             pollPeers();
         }
-        if (!replica.isBootstrapped()) {
+        if (!replica.isBootstrapped() || replica.hasResigned()) {
             return; // purging is unsafe without the full member list
         }
         replica.write(members.joinChanges(replica.actor()));

@@ -1,6 +1,9 @@
 package io.patchbay.store.replication.replica;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.spi.cluster.ClusterIdentity.Members;
+import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.concurrent.HybridLogicalClock;
@@ -13,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -23,6 +27,10 @@ import java.util.random.RandomGenerator;
  */
 public final class Replica {
     private static final int IMPORT_BATCH_SIZE = 1000;
+
+    /** Holds the actor that has resigned. The member list cannot tell that from an expulsion. */
+    private static final RecordKey RESIGNED =
+            new RecordKey("local.replication.cluster", "resigned");
 
     final Context context;
     private final WriteBatch batch;
@@ -259,6 +267,28 @@ public final class Replica {
         List<Change> changes = members.expulsionChanges(actor -> actor.node().equals(node));
         boolean isUnregistered = changes.isEmpty() && isBootstrapped();
         write(isUnregistered ? ReplicaMembership.placeholderExpulsion(node) : changes);
+    }
+
+    /** Expels this node if the given nodes have all its changes. */
+    public void resign(Set<String> remaining) {
+        if (!hasResigned() && protocol.handOver(remaining)) {
+            expel(context.node());
+            write(List.of(RESIGNED.toChange(actor().toString().getBytes(UTF_8))));
+        }
+    }
+
+    public boolean hasResigned() {
+        byte[] resigned = batch.value(RESIGNED);
+        return resigned != null && new String(resigned, UTF_8).equals(actor().toString());
+    }
+
+    /** Returns the state of the resignation, and asks the peers to confirm a pending one. */
+    public Resignation pollResignation() {
+        if (!hasResigned()) {
+            return Resignation.NONE;
+        }
+        protocol.pollAllPeers();
+        return protocol.isExpelled() ? Resignation.CONFIRMED : Resignation.PENDING;
     }
 
     /** The replica state that must be carried across a restore. */

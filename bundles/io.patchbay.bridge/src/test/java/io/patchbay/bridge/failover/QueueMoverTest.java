@@ -1,0 +1,107 @@
+package io.patchbay.bridge.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.bridge.queue.DeadLetter;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+class QueueMoverTest {
+    private SimulatedCluster cluster;
+
+    @BeforeEach
+    void create(@TempDir Path directory) {
+        cluster = new SimulatedCluster(directory);
+    }
+
+    private List<String> leave(SimulatedCluster.Member node, String... remaining) {
+        cluster.leaving.add(node.self().name());
+        List<String> pending = List.of("not asked");
+        for (int i = 0; i < 10 && !pending.isEmpty(); i++) {
+            var answer = node.replicator().handOver(Set.of(remaining));
+            cluster.advanceSeconds(1);
+            pending = answer.resultNow();
+        }
+        return pending;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void movesEventsAndDeadLettersOnce(int failoverSeconds) throws IOException {
+        cluster.failoverTimeout = Duration.ofSeconds(failoverSeconds);
+        var first = cluster.start("n1");
+        var second = cluster.start("n2");
+        second.publish(1);
+        first.publish(2, 3);
+        first.deadLetters.add(
+                List.of(DeadLetter.of("kept", new byte[1]), DeadLetter.of("purged", new byte[1])));
+        first.deadLetters.remove(List.of(first.deadLetters.ids().getLast()));
+        cluster.advanceSeconds(1);
+
+        assertThat(leave(first, "n2")).isEmpty();
+        cluster.kill("n1");
+        cluster.removed.add("n1");
+        cluster.kill("n2");
+        second = cluster.start("n2");
+        cluster.advanceSeconds(11);
+        second.send(10);
+
+        assertThat(cluster.received).containsExactly(1L, 2L, 3L);
+        assertThat(second.deadLetters.list(-1, 10))
+                .extracting(DeadLetter::cause)
+                .containsExactly("kept");
+    }
+
+    @Test
+    void waitsForNodeWithRoom() throws IOException {
+        var first = cluster.start("n1");
+        var second = cluster.start("n2");
+        first.publish(1);
+        second.setFull(true);
+        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[600_000])));
+        second.deadLetters.add(List.of(DeadLetter.of("b", new byte[600_000])));
+
+        assertThat(leave(first, "n2")).hasSize(2).allMatch(reason -> reason.endsWith("full"));
+        assertThat(second.deadLetters.dropped()).isZero();
+
+        var third = cluster.start("n3");
+        assertThat(leave(first, "n2", "n3")).isEmpty();
+        assertThat(third.deadLetters.size()).isOne();
+    }
+
+    @Test
+    void movesNothingToLeavingNode() throws IOException {
+        var first = cluster.start("n1");
+        cluster.start("n2");
+        first.publish(1);
+        cluster.leaving.add("n2");
+
+        assertThat(leave(first, "n2")).singleElement().asString().endsWith("it is leaving");
+    }
+
+    @Test
+    void passesOnDeadLettersOfNodeThatWasRemovedBeforeRestart() throws IOException {
+        var first = cluster.start("n1");
+        cluster.start("n2");
+        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[1])));
+        cluster.advanceSeconds(1);
+        cluster.kill("n1");
+        cluster.kill("n2");
+        cluster.removed.add("n1");
+        var second = cluster.start("n2");
+        var third = cluster.start("n3");
+
+        assertThat(leave(second, "n3")).isEmpty();
+        assertThat(third.deadLetters.size()).isOne();
+    }
+}

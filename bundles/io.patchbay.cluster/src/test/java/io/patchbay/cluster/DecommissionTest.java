@@ -1,0 +1,233 @@
+package io.patchbay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.session.WampException;
+import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.ClusterIdentity;
+import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
+import io.patchbay.spi.cluster.DataHolder;
+import io.patchbay.spi.cluster.Node;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+
+class DecommissionTest {
+    @TempDir private Path data;
+    private final FakeNode node = new FakeNode();
+    private Decommission decommission;
+
+    private static final class FakeNode implements Cluster, ClusterIdentity, Decommission.Host {
+        final Set<String> members = new HashSet<>(Set.of("n1", "n2"));
+        final Set<Node> reachable = new HashSet<>(Set.of(new Node("n2", 1)));
+        boolean isPeerLeaving;
+        boolean isPeerAware = true;
+        int minimum;
+        Resignation resignation = Resignation.NONE;
+
+        @Override
+        public Node self() {
+            return new Node("n1", 1);
+        }
+
+        @Override
+        public Set<Node> reachableNodes() {
+            return reachable;
+        }
+
+        @Override
+        public boolean isDiscovering() {
+            return false;
+        }
+
+        @Override
+        public boolean isIsolated() {
+            return false;
+        }
+
+        @Override
+        public boolean isLeaving(String name) {
+            return isPeerLeaving;
+        }
+
+        @Override
+        public int minimumNodes() {
+            return minimum;
+        }
+
+        @Override
+        public ListenerRegistration watch(Cluster.Listener listener) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ClusterIdentity.Members members() {
+            return new ClusterIdentity.Members(members, Set.of());
+        }
+
+        @Override
+        public CompletionStage<Void> expel(String name) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<String> memberName() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ClusterIdentity.Claim claim() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ClusterIdentity.Verdict negotiate(ClusterIdentity.Claim peer) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<Resignation> resignation() {
+            return CompletableFuture.completedStage(resignation);
+        }
+
+        @Override
+        public Optional<ClusterIdentity> identity() {
+            return Optional.of(this);
+        }
+
+        @Override
+        public boolean hasConfirmedLeaving(String name) {
+            return isPeerAware;
+        }
+
+        @Override
+        public CompletionStage<Void> resign(Set<String> remaining) {
+            resignation = Resignation.PENDING;
+            return CompletableFuture.completedStage(null);
+        }
+
+        @Override
+        public void shutdownNode(String reason) {}
+
+        @Override
+        public void onStateChanged() {}
+    }
+
+    @BeforeEach
+    void restart() {
+        // Discards all tasks, so that only the test runs the steps.
+        var executor = new ScheduledThreadPoolExecutor(0, (task, pool) -> {});
+        executor.shutdown();
+        decommission = new Decommission(node, node, data, executor);
+        for (DataHolder.Kind kind : DataHolder.Kind.values()) {
+            answer(kind, CompletableFuture.completedStage(List.of()));
+        }
+    }
+
+    private void answer(DataHolder.Kind kind, CompletionStage<List<String>> answer) {
+        decommission.holders.addFirst(DataHolder.of(kind, remaining -> answer));
+    }
+
+    private static void assertRefused(Runnable action, String reason) {
+        assertThatThrownBy(action::run)
+                .isInstanceOfSatisfying(
+                        WampException.class, e -> assertThat(e.text()).contains(reason));
+    }
+
+    private void assertStays(String reason) {
+        decommission.step();
+        assertThat(decommission.status().reasons()).singleElement().asString().contains(reason);
+        assertThat(node.resignation).isEqualTo(Resignation.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void waitsForHolderThatHasDataOrFailsOrIsStopped(DataHolder.Kind kind) throws IOException {
+        decommission.start();
+        answer(kind, CompletableFuture.completedStage(List.of("3 things")));
+        assertStays("3 things");
+        answer(kind, CompletableFuture.failedStage(new IOException("bad disk")));
+        assertStays("bad disk");
+        decommission.holders.removeIf(holder -> holder.kind() == kind);
+        Files.writeString(
+                Files.createDirectories(data.resolve("catalog"))
+                        .resolve(kind.name().toLowerCase(Locale.ROOT)),
+                "damaged");
+        assertStays("does not run");
+    }
+
+    @Test
+    void refusesWithoutEnoughNodes() {
+        node.reachable.clear();
+        assertRefused(decommission::start, "n2 is unreachable");
+        node.minimum = 2;
+        assertRefused(decommission::start, "nodes.min");
+        node.members.remove("n2");
+        assertRefused(decommission::start, "no other node");
+    }
+
+    @Test
+    void waitsForPeerThatFailsMeanwhile() {
+        decommission.start();
+        node.reachable.clear();
+        assertStays("n2 is unreachable");
+    }
+
+    @Test
+    void givesUpIfTheLastPeerLeavesAtTheSameTime() {
+        node.isPeerAware = false;
+        decommission.start();
+        assertStays("notifying n2");
+        node.isPeerAware = true;
+        node.isPeerLeaving = true;
+        assertStays("no other node");
+        restart();
+        assertThat(decommission.state()).isEqualTo(Decommission.State.MEMBER);
+    }
+
+    @Test
+    void honorsCancellationDuringTheLastCheck() {
+        decommission.start();
+        decommission.holders.addFirst(
+                DataHolder.of(
+                        DataHolder.Kind.RECORDS,
+                        remaining -> {
+                            decommission.cancel();
+                            return CompletableFuture.completedStage(List.of());
+                        }));
+        assertStays("canceled");
+    }
+
+    @Test
+    void continuesAfterRestartAndStaysRemoved() {
+        decommission.start();
+        restart();
+        decommission.holders.removeIf(holder -> holder.kind() == DataHolder.Kind.BRIDGE);
+        decommission.step();
+        decommission.step();
+        assertThat(decommission.state()).isEqualTo(Decommission.State.LEAVING);
+        assertRefused(decommission::cancel, "was decommissioned");
+
+        node.resignation = Resignation.CONFIRMED;
+        decommission.step();
+        restart();
+        assertThat(decommission.state()).isEqualTo(Decommission.State.REMOVED);
+    }
+}

@@ -1,0 +1,53 @@
+package io.patchbay.spi.cluster;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * An OSGi service that moves what exists only on this node to other nodes, when this node is
+ * decommissioned. Thread-safe.
+ */
+@ConsumerType
+public interface DataHolder {
+    /** What is handed over, in this order, because each kind can produce the later ones. */
+    enum Kind {
+        SESSIONS,
+        RETAINED_EVENTS,
+        BRIDGE,
+        HISTORY,
+        RECORDS
+    }
+
+    /** Returns the kind, which no other service has. */
+    Kind kind();
+
+    /**
+     * Continues the handover. Called about twice per second while the earlier kinds have nothing
+     * left, on a thread that may block briefly. The calls end without notice if the operator
+     * cancels, and the holder must then work as before.
+     *
+     * @param remaining the names of the nodes that stay; not empty, and all are reachable
+     * @return descriptions for operators of what would be lost with this node; a failed stage also
+     *     keeps the node from leaving
+     */
+    CompletionStage<List<String>> handOver(Set<String> remaining);
+
+    /** Creates a holder from its {@link #handOver} function. */
+    static DataHolder of(Kind kind, Function<Set<String>, CompletionStage<List<String>>> handOver) {
+        return new DataHolder() {
+            @Override
+            public Kind kind() {
+                return kind;
+            }
+
+            @Override
+            public CompletionStage<List<String>> handOver(Set<String> remaining) {
+                return handOver.apply(remaining);
+            }
+        };
+    }
+}
