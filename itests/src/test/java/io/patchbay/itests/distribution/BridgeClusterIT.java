@@ -96,6 +96,13 @@ class BridgeClusterIT {
                         .withEnv("PATCHBAY_NODE_NAME", name)
                         .withEnv("PATCHBAY_CLUSTER_SEEDS", seeds);
         Files.writeString(node.etc("io.patchbay.bridge.cfg"), "failover.timeout = 1s\n");
+        Path realms = node.etc("realms.json");
+        Files.writeString(
+                realms,
+                Files.readString(realms)
+                        .replace(
+                                "\"authmethods\"",
+                                "\"history\": [{\"uri\": \"com.example.orders\"}], \"authmethods\""));
         Files.writeString(
                 node.etc("bridges.json"),
                 """
@@ -111,7 +118,7 @@ class BridgeClusterIT {
     }
 
     @Test
-    void failsOverQueueOfCrashedNode() throws Exception {
+    void losesNothingWhenNodesCrashOrAreDecommissioned() throws Exception {
         try (var server = new WebhookServer();
                 RouterProcess n1 = replicatingNode("n1", "", server).start();
                 RouterProcess n2 = replicatingNode("n2", seed(n1), server);
@@ -135,6 +142,46 @@ class BridgeClusterIT {
                             n2.metric("patchbay_bridge_failover_events_total")
                                     + n3.metric("patchbay_bridge_failover_events_total"))
                     .isEqualTo(100);
+
+            assertThat(Cli.of(n2.base()).expect(1, "cluster decommission n3").err())
+                    .contains("n1 is unreachable");
+            n1.start();
+            decommissionAllButFirst(n1, n2, n3, server);
+        }
+    }
+
+    private static void decommissionAllButFirst(
+            RouterProcess n1, RouterProcess n2, RouterProcess n3, WebhookServer server)
+            throws Exception {
+        Cli cli = Cli.of(n1.base());
+        String position =
+                cli.run("call wamp.history.read com.example.orders")
+                        .replaceAll("(?s).*\"position\": ?\"([^\"]+).*", "$1");
+        server.respondWith(503);
+        Cli.of(n3.base()).run("publish com.example.state on -o retain=true");
+        try (var second = new NumberPublisher(n2);
+                var third = new NumberPublisher(n3)) {
+            second.publish(100, 10);
+            third.publish(110, 10);
+            try (var remote = cli.start("cluster decommission n3");
+                    var own = Cli.of(n2.base()).start("cluster decommission n2")) {
+                assertThat(remote.awaitExit(0).out()).contains("n3: removed");
+                assertThat(own.awaitExit(0).out()).contains("n2: removed");
+            }
+        }
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(cli.run("cluster status")).doesNotContain("n2", "n3"));
+        assertThat(cli.run("cluster decommission n3")).contains("n3: removed");
+        assertThat(cli.expect(1, "cluster decommission n1").err()).contains("no other node");
+
+        server.respondWith(204);
+        eventually().until(() -> server.hooks().size() >= 120);
+        assertThat(server.bodies()).hasSize(120).doesNotHaveDuplicates();
+        try (var reader = cli.start("subscribe com.example.orders --count 21 --from " + position)) {
+            reader.awaitText("119");
+            cli.run("publish com.example.orders 120 0");
+            reader.awaitExit(0);
         }
     }
 

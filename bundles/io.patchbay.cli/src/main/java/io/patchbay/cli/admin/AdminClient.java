@@ -243,7 +243,7 @@ public final class AdminClient {
     private CommandException error(int status, @Nullable Object body) {
         String message =
                 Values.get(body, "message") instanceof String text
-                        ? text
+                        ? text.replace("set 'force'", "add --force")
                         : "the router responded with status " + status;
         if ("wamp.error.no_such_procedure".equals(Values.get(body, "code"))) {
             return new CommandException(

@@ -67,6 +67,7 @@ final class AdminRequest {
     private final Map<String, Option> query = new LinkedHashMap<>();
     private final List<BodyEditor> bodyEditors = new ArrayList<>();
     private boolean usesRealm;
+    private boolean printsProgress;
     private @Nullable Table table;
     private @Nullable String pageKey;
     private @Nullable String question;
@@ -331,6 +332,12 @@ final class AdminRequest {
         return this;
     }
 
+    /** Omits the spinner, because the exchange prints its own progress. */
+    AdminRequest printsProgress() {
+        printsProgress = true;
+        return this;
+    }
+
     AdminRequest renderer(Renderer custom) {
         renderer = custom;
         return this;
@@ -368,10 +375,12 @@ final class AdminRequest {
         try {
             Terminal.Task<Optional<Object>> request = () -> Optional.ofNullable(fetch(call));
             result =
-                    invocation
-                            .terminal()
-                            .withProgress("Waiting for the router", request)
-                            .orElse(null);
+                    printsProgress
+                            ? fetch(call)
+                            : invocation
+                                    .terminal()
+                                    .withProgress("Waiting for the router", request)
+                                    .orElse(null);
             checkEffect(invocation, result);
         } catch (CommandException e) {
             throw usesRealm && !invocation.has(Connection.REALM) ? withRealmHint(e, connection) : e;

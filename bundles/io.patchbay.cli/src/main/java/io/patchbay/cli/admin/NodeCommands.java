@@ -58,7 +58,11 @@ public final class NodeCommands {
                         .query("force", force)
                         .confirm("Disconnect this node from the cluster?")
                         .done("Left the cluster."),
-                delete("forget", "/cluster/members/{member}", "Remove a node that will not return.")
+                DecommissionCommand.request(),
+                delete(
+                                "forget",
+                                "/cluster/members/{member}",
+                                "Remove a dead node that will not return.")
                         .example("n3")
                         .query("force", force)
                         .confirm("Remove node {member} permanently?")
@@ -77,15 +81,23 @@ public final class NodeCommands {
         var nodes = new ArrayList<Object>();
         String name = Values.text(self, "nodename");
         String address = Values.text(self, "address");
-        nodes.add(new TreeMap<>(Map.of("node", name, "state", "self", "address", address)));
+        nodes.add(
+                new TreeMap<>(
+                        Map.of("node", name, "state", stateOf(self, "self"), "address", address)));
         for (Object link : Values.array(call.send("GET"))) {
             Map<String, @Nullable Object> node = Values.object(link);
             String absence = Boolean.TRUE.equals(node.get("left")) ? "left" : "unreachable";
-            node.put("state", Boolean.TRUE.equals(node.get("connected")) ? "up" : absence);
+            node.put(
+                    "state",
+                    Boolean.TRUE.equals(node.get("connected")) ? stateOf(node, "up") : absence);
             nodes.add(node);
         }
         nodes.sort(Comparator.comparing(node -> Values.text(node, "node")));
         return nodes;
+    }
+
+    private static String stateOf(@Nullable Object node, String usual) {
+        return Boolean.TRUE.equals(Values.get(node, "leaving")) ? "leaving" : usual;
     }
 
     public static Command backup() {
