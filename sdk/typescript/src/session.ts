@@ -96,7 +96,7 @@ export class Session extends Scope {
       try {
         if (isStale) token = await getToken(this, login, token);
         isStale = false;
-        const seconds = (await this.call('patchbay.session.renew', [token])).args[0]?.expires_in;
+        const seconds = (await this.call('wamp.session.renew', [token])).args[0]?.expires_in;
         if (typeof seconds !== 'number') return;
         accepted = token;
         failures = 0;

@@ -5,7 +5,7 @@ import {
   CALL, CANCEL, ERROR, EVENT, failWith, FakeRouter, inTurn, INVOCATION, REGISTER, RESULT, SUBSCRIBE, UNSUBSCRIBE,
 } from './fake-router.js';
 
-const RENEW = 'patchbay.session.renew';
+const RENEW = 'wamp.session.renew';
 const READ = 'wamp.history.read';
 const routerTest = (name, body) => test(name, (t) => body(new FakeRouter(t)));
 const tokens = (...steps) => ({ authmethod: 'jwt', token: inTurn(...steps) });

@@ -12,7 +12,7 @@ export class FakeRouter {
   /** What the client has passed to `onError`. */
   errors = [];
   /** Functions by URI, which return the result or ID, or throw `[error, args, kwargs]`. Other requests stay pending. */
-  responders = { 'bondy.ping': () => 'pong', 'patchbay.session.renew': () => ({ expires_in: 10 }) };
+  responders = { 'bondy.ping': () => 'pong', 'wamp.session.renew': () => ({ expires_in: 10 }) };
   /** Returns the user of a credential, or nothing to refuse it. */
   authenticate = () => 'ann';
   #now = 0;

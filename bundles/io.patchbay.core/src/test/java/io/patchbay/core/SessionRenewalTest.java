@@ -23,9 +23,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Tests {@code patchbay.session.renew} with a plug-in method whose outcomes the test supplies. */
+/** Tests {@code wamp.session.renew} with a plug-in method whose outcomes the test supplies. */
 class SessionRenewalTest {
-    private static final String RENEW = "patchbay.session.renew";
+    private static final String RENEW = "wamp.session.renew";
 
     private final RouterKit kit = new RouterKit();
     private CompletableFuture<AuthOutcome> outcome = CompletableFuture.completedFuture(accepted());

@@ -25,7 +25,7 @@ public final class Uri implements Comparable<Uri>, HeapSized {
     private static final int RESERVED = 8;
 
     private static final String[] RESERVED_NAMESPACES = {
-        "wamp", "bondy", "com.bondy", "com.leapsight.bondy", "patchbay.session"
+        "wamp", "bondy", "com.bondy", "com.leapsight.bondy"
     };
 
     private static final int HASH_PRIME = Integer.MAX_VALUE;
@@ -83,8 +83,7 @@ public final class Uri implements Comparable<Uri>, HeapSized {
 
     /**
      * Returns whether this URI is in a namespace reserved for the protocol ({@code wamp}) or for
-     * router management ({@code bondy}, {@code com.bondy}, {@code com.leapsight.bondy}, {@code
-     * patchbay.session}).
+     * router management ({@code bondy}, {@code com.bondy}, {@code com.leapsight.bondy}).
      */
     public boolean isReserved() {
         return (flags & RESERVED) != 0;

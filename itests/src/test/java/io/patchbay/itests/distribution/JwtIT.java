@@ -222,7 +222,7 @@ class JwtIT {
             client.send(Wamp.AUTHENTICATE, token(discoveredKey, issuer), Map.of());
             client.expect(Wamp.WELCOME);
 
-            String renew = "patchbay.session.renew";
+            String renew = "wamp.session.renew";
             client.request(
                     Wamp.CALL, Map.of(), renew, List.of(token(discoveredKey, issuer, "other")));
             assertThat(client.expect(Wamp.ERROR).get(4)).isEqualTo(Wamp.AUTHENTICATION_FAILED);

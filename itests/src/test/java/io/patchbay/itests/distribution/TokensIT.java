@@ -492,7 +492,7 @@ class TokensIT {
     }
 
     private static void assertRenews(Client client, String credential) throws IOException {
-        String renew = "patchbay.session.renew";
+        String renew = "wamp.session.renew";
         assertThat(error(client, renew, List.of("nonsense"), Map.of()))
                 .isEqualTo(Wamp.AUTHENTICATION_FAILED);
         List<Object> response = call(client, renew, List.of(credential), Map.of());
@@ -517,7 +517,7 @@ class TokensIT {
             String second = ticket(jane, Map.of("device_id", "second"));
             String local = ticket(jane, Map.of("device_id", "local", "allow_sso", false));
             try (Client session = join("com.acme", "ticket", "jane", first)) {
-                assertThat(error(session, "patchbay.session.renew", List.of(local), Map.of()))
+                assertThat(error(session, "wamp.session.renew", List.of(local), Map.of()))
                         .isEqualTo(Wamp.AUTHENTICATION_FAILED);
                 assertRenews(session, second);
                 result(jane, "bondy.ticket.revoke", List.of(second), Map.of());

@@ -53,12 +53,12 @@ public interface AuthMethod {
     AuthExchange begin(AuthRequest request);
 
     /**
-     * Creates the exchange that verifies the argument of {@code patchbay.session.renew}, for a
-     * session whose identity has an {@linkplain io.patchbay.api.session.Authentication#unbound
-     * expiry}. The exchange must yield exactly one challenge, to which the router responds with the
-     * new credential; otherwise the renewal is refused. The router checks that the accepted
-     * identity, including its {@code authextra}, is that of the session. Called on the client's
-     * event loop; must not block.
+     * Creates the exchange that verifies the argument of {@code wamp.session.renew}, for a session
+     * whose identity has an {@linkplain io.patchbay.api.session.Authentication#unbound expiry}. The
+     * exchange must yield exactly one challenge, to which the router responds with the new
+     * credential; otherwise the renewal is refused. The router checks that the accepted identity,
+     * including its {@code authextra}, is that of the session. Called on the client's event loop;
+     * must not block.
      *
      * @param request its details have only the {@code authid} and {@code authextra} of HELLO
      */

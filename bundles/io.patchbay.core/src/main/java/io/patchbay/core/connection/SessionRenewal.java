@@ -41,9 +41,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Implements {@code patchbay.session.renew} for one session. The method of the login verifies the
- * new credential, one at a time, while the session's other messages continue. Confined to the
- * session's event loop.
+ * Implements {@code wamp.session.renew} for one session. The method of the login verifies the new
+ * credential, one at a time, while the session's other messages continue. Confined to the session's
+ * event loop.
  */
 final class SessionRenewal {
     /** Sufficient for the largest JWT. */
@@ -231,6 +231,10 @@ final class SessionRenewal {
         private void decide(AuthOutcome outcome) {
             if (!isServing(security)) {
                 reject(WampError.UNAVAILABLE, "this node has stopped serving logins");
+                return;
+            }
+            if (outcome instanceof AuthOutcome.Rejected rejected && !rejected.reason().isEmpty()) {
+                reject(WampError.AUTHENTICATION_FAILED, rejected.reason());
                 return;
             }
             JoinDecision decision =

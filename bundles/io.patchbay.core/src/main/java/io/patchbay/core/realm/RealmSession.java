@@ -43,7 +43,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
     private static final int MAX_ENDED_PROGRESSIVE_CALLS = 10_000;
 
     /** Bypasses the dealer, so that it needs no grant and no plug-in sees the credential. */
-    private static final Uri RENEW = Uri.of("patchbay.session.renew");
+    private static final Uri RENEW = Uri.of("wamp.session.renew");
 
     private final RouterSession session;
     private final Realm realm;
@@ -124,7 +124,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
         }
     }
 
-    /** Sets the handler of the session's calls of {@code patchbay.session.renew}. */
+    /** Sets the handler of the session's calls of {@code wamp.session.renew}. */
     public void setRenewal(Consumer<Message.Call> handler) {
         renewal = handler;
     }

@@ -63,7 +63,7 @@ class ApplicationGuideIT {
               const [type, , , uri, args] = JSON.parse(text);
               if (type === 1) probe.logins++;
               if (uri === 'bookmarks.api.list') probe.lists++;
-              if (uri === 'patchbay.session.renew') probe.tokens.add(args[0]);
+              if (uri === 'wamp.session.renew') probe.tokens.add(args[0]);
               send.call(this, text);
             };
             const realFetch = fetch;
