@@ -15,69 +15,78 @@
   <description>Parent of all bundles; each uses one name for its directory, module, bundle and root package</description>
 
   <modules>
-    <module>io.patchbay.wamp</module>
-    <module>io.patchbay.api</module>
-    <module>io.patchbay.spi</module>
-    <module>io.patchbay.pki</module>
-    <module>io.patchbay.json</module>
-    <module>io.patchbay.support</module>
-    <module>io.patchbay.expression</module>
-    <module>io.patchbay.jsonschema</module>
-    <module>io.patchbay.testkit</module>
-    <module>io.patchbay.testsupport</module>
-    <module>io.patchbay.security</module>
-    <module>io.patchbay.core</module>
-    <module>io.patchbay.net</module>
-    <module>io.patchbay.net.boringssl</module>
-    <module>io.patchbay.http</module>
-    <module>io.patchbay.transport.rawsocket</module>
-    <module>io.patchbay.transport.websocket</module>
-    <module>io.patchbay.transport.http</module>
-    <module>io.patchbay.staticfiles</module>
-    <module>io.patchbay.migration</module>
-    <module>io.patchbay.serializer.json</module>
-    <module>io.patchbay.serializer.msgpack</module>
-    <module>io.patchbay.serializer.cbor</module>
-    <module>io.patchbay.serializer.ubjson</module>
-    <module>io.patchbay.auth.anonymous</module>
-    <module>io.patchbay.auth.password</module>
-    <module>io.patchbay.auth.wampcra</module>
-    <module>io.patchbay.auth.scram</module>
-    <module>io.patchbay.auth.cryptosign</module>
-    <module>io.patchbay.auth.trust</module>
-    <module>io.patchbay.auth.tls</module>
-    <module>io.patchbay.auth.jwt</module>
-    <module>io.patchbay.auth.ticket</module>
-    <module>io.patchbay.auth.cookie</module>
-    <module>io.patchbay.auth.oauth2</module>
-    <module>io.patchbay.identity.endpoints</module>
-    <module>io.patchbay.identity.oauth2server</module>
-    <module>io.patchbay.identity.oidcclient</module>
-    <module>io.patchbay.gateway.outbound</module>
-    <module>io.patchbay.management.wamp</module>
-    <module>io.patchbay.traffic</module>
-    <module>io.patchbay.contracts</module>
-    <module>io.patchbay.management.rest</module>
-    <module>io.patchbay.console</module>
-    <module>io.patchbay.gateway.rest</module>
-    <module>io.patchbay.metrics</module>
-    <module>io.patchbay.tracing</module>
-    <module>io.patchbay.mcp</module>
-    <module>io.patchbay.store</module>
-    <module>io.patchbay.cluster</module>
-    <module>io.patchbay.bridge</module>
-    <module>io.patchbay.bridge.webhook</module>
-    <module>io.patchbay.bridge.kafka</module>
-    <module>io.patchbay.bridge.mqtt</module>
-    <module>io.patchbay.bridge.schema</module>
-    <module>io.patchbay.bridge.avro</module>
-    <module>io.patchbay.bridge.protobuf</module>
-    <module>io.patchbay.store.replication</module>
-    <module>io.patchbay.eventlog</module>
-    <module>io.patchbay.relay</module>
-    <module>io.patchbay.deployer</module>
-    <module>io.patchbay.launcher</module>
-    <module>io.patchbay.cli</module>
+    <module>platform/io.patchbay.wamp</module>
+    <module>platform/io.patchbay.api</module>
+    <module>platform/io.patchbay.spi</module>
+    <module>platform/io.patchbay.pki</module>
+    <module>platform/io.patchbay.json</module>
+    <module>platform/io.patchbay.support</module>
+    <module>platform/io.patchbay.expression</module>
+    <module>platform/io.patchbay.jsonschema</module>
+    <module>platform/io.patchbay.net</module>
+    <module>platform/io.patchbay.net.boringssl</module>
+    <module>platform/io.patchbay.deployer</module>
+
+    <module>routing/io.patchbay.core</module>
+    <module>routing/io.patchbay.eventlog</module>
+    <module>routing/io.patchbay.contracts</module>
+
+    <module>transports/io.patchbay.http</module>
+    <module>transports/io.patchbay.transport.rawsocket</module>
+    <module>transports/io.patchbay.transport.websocket</module>
+    <module>transports/io.patchbay.transport.http</module>
+
+    <module>serializers/io.patchbay.serializer.json</module>
+    <module>serializers/io.patchbay.serializer.msgpack</module>
+    <module>serializers/io.patchbay.serializer.cbor</module>
+    <module>serializers/io.patchbay.serializer.ubjson</module>
+
+    <module>auth/io.patchbay.security</module>
+    <module>auth/io.patchbay.auth.anonymous</module>
+    <module>auth/io.patchbay.auth.password</module>
+    <module>auth/io.patchbay.auth.wampcra</module>
+    <module>auth/io.patchbay.auth.scram</module>
+    <module>auth/io.patchbay.auth.cryptosign</module>
+    <module>auth/io.patchbay.auth.trust</module>
+    <module>auth/io.patchbay.auth.tls</module>
+    <module>auth/io.patchbay.auth.jwt</module>
+    <module>auth/io.patchbay.auth.ticket</module>
+    <module>auth/io.patchbay.auth.cookie</module>
+    <module>auth/io.patchbay.auth.oauth2</module>
+    <module>auth/io.patchbay.identity.endpoints</module>
+    <module>auth/io.patchbay.identity.oauth2server</module>
+    <module>auth/io.patchbay.identity.oidcclient</module>
+
+    <module>cluster/io.patchbay.cluster</module>
+    <module>cluster/io.patchbay.store</module>
+    <module>cluster/io.patchbay.store.replication</module>
+
+    <module>gateway/io.patchbay.gateway.outbound</module>
+    <module>gateway/io.patchbay.gateway.rest</module>
+    <module>gateway/io.patchbay.mcp</module>
+    <module>gateway/io.patchbay.staticfiles</module>
+
+    <module>bridge/io.patchbay.bridge</module>
+    <module>bridge/io.patchbay.bridge.webhook</module>
+    <module>bridge/io.patchbay.bridge.kafka</module>
+    <module>bridge/io.patchbay.bridge.mqtt</module>
+    <module>bridge/io.patchbay.bridge.schema</module>
+    <module>bridge/io.patchbay.bridge.avro</module>
+    <module>bridge/io.patchbay.bridge.protobuf</module>
+    <module>bridge/io.patchbay.relay</module>
+
+    <module>management/io.patchbay.management.wamp</module>
+    <module>management/io.patchbay.management.rest</module>
+    <module>management/io.patchbay.console</module>
+    <module>management/io.patchbay.metrics</module>
+    <module>management/io.patchbay.tracing</module>
+    <module>management/io.patchbay.traffic</module>
+
+    <module>tools/io.patchbay.launcher</module>
+    <module>tools/io.patchbay.cli</module>
+    <module>tools/io.patchbay.migration</module>
+    <module>tools/io.patchbay.testkit</module>
+    <module>tools/io.patchbay.testsupport</module>
   </modules>
 
   <dependencies>

@@ -1,6 +1,7 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,12 +106,21 @@ final class BuildSdk {
         return OUTPUT.resolve(Path.of("repository/io/patchbay", artifact, version, name));
     }
 
+    /** Returns the directory of a module, in whichever group it is. */
+    private static Path module(String name) {
+        return Stream.of(new File("../bundles").listFiles())
+                .map(group -> group.toPath().resolve(name))
+                .filter(Files::isDirectory)
+                .findAny()
+                .orElseThrow();
+    }
+
     private static Path jar(String artifact) {
-        return Path.of("../bundles", artifact, "target", artifact + "-" + RELEASE + ".jar");
+        return module(artifact).resolve("target/" + artifact + "-" + RELEASE + ".jar");
     }
 
     private static Path sources(String artifact) {
-        return Path.of("../bundles", artifact, "src/main/java");
+        return module(artifact).resolve("src/main/java");
     }
 
     private static byte[] pom(String artifact) throws IOException {

@@ -85,8 +85,8 @@
                     <file implementation="japicmp.maven.ConfigurationFile"><path>${api.baseline}/lib/io.patchbay.api-${api.baseline.version}.jar</path></file>
                   </oldVersions>
                   <newVersions>
-                    <file implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/../bundles/io.patchbay.wamp/target/io.patchbay.wamp-${project.version}.jar</path></file>
-                    <file implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/../bundles/io.patchbay.api/target/io.patchbay.api-${project.version}.jar</path></file>
+                    <file implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/../bundles/platform/io.patchbay.wamp/target/io.patchbay.wamp-${project.version}.jar</path></file>
+                    <file implementation="japicmp.maven.ConfigurationFile"><path>${project.basedir}/../bundles/platform/io.patchbay.api/target/io.patchbay.api-${project.version}.jar</path></file>
                   </newVersions>
                   <parameter>
                     <skipPomModules>false</skipPomModules>

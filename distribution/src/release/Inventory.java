@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +126,7 @@ final class Inventory {
                 }
             }
         }
-        Path bom = Path.of("../bundles", bundle.path("name").asText(), "target/bom.json");
+        Path bom = module(bundle.path("name").asText()).resolve("target/bom.json");
         JsonNode candidates =
                 Files.exists(bom)
                         ? JSON.readTree(bom.toFile()).path("components")
@@ -147,11 +148,20 @@ final class Inventory {
         }
     }
 
+    /** Returns the directory of a module, in whichever group it is. */
+    private static Path module(String name) {
+        return Stream.of(new File("../bundles").listFiles())
+                .map(group -> group.toPath().resolve(name))
+                .filter(Files::isDirectory)
+                .findAny()
+                .orElseThrow();
+    }
+
     /** Returns whether the bundle has its own version of a class in a library's package. */
     private static boolean hasSource(JsonNode bundle, ZipEntry entry) {
         String source = entry.getName().replaceFirst("(\\$.*)?\\.class$", ".java");
         return Files.exists(
-                Path.of("../bundles", bundle.path("name").asText(), "src/main/java", source));
+                module(bundle.path("name").asText()).resolve("src/main/java/" + source));
     }
 
     /** Returns the hash of a library's jar and the fingerprints of the code in it. */

@@ -56,7 +56,7 @@ final class BundleSources {
 
     private static List<Path> all() throws IOException {
         var files = new ArrayList<Path>();
-        try (Stream<Path> bundles = Files.list(Path.of("../bundles"))) {
+        try (Stream<Path> bundles = Files.walk(Path.of("../bundles"), 2)) {
             for (Path root : bundles.map(bundle -> bundle.resolve("src/main/java")).toList()) {
                 if (Files.isDirectory(root)) {
                     try (Stream<Path> tree = Files.walk(root)) {
