@@ -21,6 +21,8 @@
     <module>platform/io.patchbay.pki</module>
     <module>platform/io.patchbay.json</module>
     <module>platform/io.patchbay.support</module>
+    <module>platform/io.patchbay.client</module>
+    <module>platform/io.patchbay.journal</module>
     <module>platform/io.patchbay.expression</module>
     <module>platform/io.patchbay.jsonschema</module>
     <module>platform/io.patchbay.net</module>
@@ -42,6 +44,7 @@
     <module>serializers/io.patchbay.serializer.ubjson</module>
 
     <module>auth/io.patchbay.security</module>
+    <module>auth/io.patchbay.jwt</module>
     <module>auth/io.patchbay.auth.anonymous</module>
     <module>auth/io.patchbay.auth.password</module>
     <module>auth/io.patchbay.auth.wampcra</module>

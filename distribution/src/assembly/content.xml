@@ -119,6 +119,7 @@
         <include>io.patchbay:io.patchbay.cli</include>
         <include>io.patchbay:io.patchbay.serializer.json</include>
         <include>io.patchbay:io.patchbay.support</include>
+        <include>io.patchbay:io.patchbay.client</include>
         <include>io.patchbay:io.patchbay.pki</include>
         <include>info.picocli:picocli</include>
       </includes>

@@ -45,7 +45,7 @@ class DataHoldersTest {
         assertThat(find("data/catalog/(\\w+)"))
                 .hasSameSizeAs(find("new (DataCatalog)\\("))
                 .isSubsetOf(holders);
-        assertThat(find("import io.patchbay.support.journal.Journal;()"))
+        assertThat(find("import io.patchbay.journal.Journal;()"))
                 .isNotEmpty()
                 .allMatch(bundle -> holders.stream().anyMatch(holder -> holder.startsWith(bundle)));
     }

@@ -170,6 +170,8 @@ class SystemBundlesIT {
             for (String bundle :
                     List.of(
                             "bridge",
+                            "journal",
+                            "jwt",
                             "security",
                             "store",
                             "store.replication",
@@ -194,8 +196,9 @@ class SystemBundlesIT {
         }
     }
 
-    @Test
-    void coreUpdateDrainsCallsAndLosesNoAcknowledgedEvent() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "client"})
+    void coreUpdateDrainsCallsAndLosesNoAcknowledgedEvent(String bundle) throws Exception {
         try (var traffic = startTraffic();
                 Client client = join()) {
             traffic.awaitProgress();
@@ -203,7 +206,7 @@ class SystemBundlesIT {
             client.request(Wamp.CALL, Map.of(), "com.example.slow");
             Object invocation = client.expect(Wamp.INVOCATION).get(1);
 
-            CompletableFuture<Void> update = deployAsync("update", "core");
+            CompletableFuture<Void> update = deployAsync("update", bundle);
             eventually()
                     .until(
                             () ->

@@ -21,10 +21,10 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.spi.deploy.UpdateCheck;
+import io.patchbay.support.disk.DataCatalog;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
-import io.patchbay.support.journal.DataCatalog;
-import io.patchbay.support.journal.DataOwner;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 

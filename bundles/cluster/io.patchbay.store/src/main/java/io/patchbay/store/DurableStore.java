@@ -11,11 +11,11 @@ import io.patchbay.store.file.CorruptStoreException;
 import io.patchbay.store.file.Database;
 import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
+import io.patchbay.support.disk.DamageReports;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
-import io.patchbay.support.journal.DamageReports;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.StoreException;
-import io.patchbay.support.journal.Disk;
+import io.patchbay.support.disk.Disk;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

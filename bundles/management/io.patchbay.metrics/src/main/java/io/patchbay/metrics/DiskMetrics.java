@@ -1,10 +1,10 @@
 package io.patchbay.metrics;
 
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.support.journal.DamageReports;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
-import io.patchbay.support.journal.DiskUsage;
+import io.patchbay.support.disk.DamageReports;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.DiskUsage;
 import io.patchbay.support.metrics.ScopedSink;
 
 /** Exports the disk budget and the damage to journals, without accessing a disk. Thread-safe. */

@@ -3,8 +3,8 @@ package io.patchbay.eventlog;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.health.ProblemKind;
-import io.patchbay.support.journal.DataOwner;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

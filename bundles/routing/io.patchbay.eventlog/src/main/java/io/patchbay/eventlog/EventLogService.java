@@ -20,10 +20,10 @@ import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.disk.DataCatalog;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 import io.patchbay.support.health.ProblemReporter;
-import io.patchbay.support.journal.DataCatalog;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Uri;
 

@@ -4,7 +4,7 @@ import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
-import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.journal.JournalRecord;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.spi.history.LogId;
 import io.patchbay.support.crypto.Hashes;
-import io.patchbay.support.journal.DataCatalog;
+import io.patchbay.support.disk.DataCatalog;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

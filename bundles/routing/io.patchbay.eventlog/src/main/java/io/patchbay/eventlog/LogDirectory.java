@@ -1,7 +1,7 @@
 package io.patchbay.eventlog;
 
-import io.patchbay.support.journal.DataCatalog;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataCatalog;
+import io.patchbay.support.disk.DataOwner;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.support.binary.LengthPrefixed;
-import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.InternTable;

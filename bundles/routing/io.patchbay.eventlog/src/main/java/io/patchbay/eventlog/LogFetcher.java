@@ -4,8 +4,8 @@ import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
+import io.patchbay.support.disk.Range;
 import io.patchbay.support.health.CatchUpGate;
-import io.patchbay.support.journal.Range;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,8 @@ import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.history.LogId;
+import io.patchbay.support.disk.Range;
 import io.patchbay.support.health.ProblemKind;
-import io.patchbay.support.journal.Range;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

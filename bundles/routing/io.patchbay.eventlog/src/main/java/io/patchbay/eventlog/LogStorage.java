@@ -1,13 +1,13 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.concurrent.HybridLogicalClock;
+import io.patchbay.support.disk.DamageReports;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.io.PrivateFiles;
-import io.patchbay.support.journal.DamageReports;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
 

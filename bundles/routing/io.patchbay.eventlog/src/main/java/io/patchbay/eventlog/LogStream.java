@@ -1,12 +1,12 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.journal.Journal;
+import io.patchbay.journal.JournalReader;
+import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Range;
 import io.patchbay.support.io.PrivateFiles;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Journal;
-import io.patchbay.support.journal.JournalReader;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.InternTable;
 

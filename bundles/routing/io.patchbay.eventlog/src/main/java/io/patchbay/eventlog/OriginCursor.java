@@ -1,8 +1,8 @@
 package io.patchbay.eventlog;
 
 import io.patchbay.eventlog.Position.Mark;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.support.disk.Range;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import static io.patchbay.support.binary.LengthPrefixed.writeList;
 
 import io.patchbay.spi.cluster.UnknownData;
 import io.patchbay.support.binary.LengthPrefixed;
-import io.patchbay.support.journal.Range;
+import io.patchbay.support.disk.Range;
 import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;

@@ -22,7 +22,7 @@ import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.RecordMap;
-import io.patchbay.support.journal.Disk;
+import io.patchbay.support.disk.Disk;
 import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.Uri;
 

@@ -2,7 +2,7 @@ package io.patchbay.eventlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.support.journal.DataCatalog;
+import io.patchbay.support.disk.DataCatalog;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,7 +7,7 @@ import io.patchbay.eventlog.ReplicationMessage.Receipt;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.spi.cluster.UnknownData;
 import io.patchbay.spi.history.LoggedEvent;
-import io.patchbay.support.journal.Range;
+import io.patchbay.support.disk.Range;
 import io.patchbay.testsupport.ClusterCodecContract;
 import io.patchbay.wamp.format.ByteSink;
 

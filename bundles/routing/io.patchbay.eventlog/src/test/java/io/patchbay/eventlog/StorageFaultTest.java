@@ -10,11 +10,11 @@ import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.support.disk.DamageReports;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.ProblemKind;
-import io.patchbay.support.journal.DamageReports;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

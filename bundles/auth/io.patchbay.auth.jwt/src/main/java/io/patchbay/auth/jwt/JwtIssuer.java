@@ -4,7 +4,7 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.jwt.IssuerClient;
+import io.patchbay.jwt.IssuerClient;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

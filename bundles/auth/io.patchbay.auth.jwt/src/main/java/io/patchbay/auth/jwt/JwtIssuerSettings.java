@@ -8,10 +8,10 @@ import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsFile;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.Outbound;
-import io.patchbay.support.jwt.ClaimMapping;
-import io.patchbay.support.jwt.IssuerClient;
-import io.patchbay.support.jwt.IssuerMetadata;
-import io.patchbay.support.jwt.JwtVerifier;
+import io.patchbay.jwt.ClaimMapping;
+import io.patchbay.jwt.IssuerClient;
+import io.patchbay.jwt.IssuerMetadata;
+import io.patchbay.jwt.JwtVerifier;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.patchbay.auth.jwt;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
-import io.patchbay.support.jwt.ClaimMapping;
+import io.patchbay.jwt.ClaimMapping;
 import io.patchbay.wamp.Uri;
 
 /**

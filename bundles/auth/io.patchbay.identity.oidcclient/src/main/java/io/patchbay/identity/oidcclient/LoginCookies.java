@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.jwt.OidcProvider;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.http.PercentEncoding;
-import io.patchbay.support.jwt.OidcProvider;
 import io.patchbay.wamp.Uri;
 
 import java.security.MessageDigest;

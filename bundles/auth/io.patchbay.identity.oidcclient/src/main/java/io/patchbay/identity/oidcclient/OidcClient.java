@@ -40,11 +40,11 @@ import com.nimbusds.openid.connect.sdk.validators.IDTokenClaimsVerifier;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.outbound.ClientRequest;
 import io.patchbay.api.outbound.OutboundClient;
-import io.patchbay.support.jwt.IssuerClient;
-import io.patchbay.support.jwt.IssuerException;
-import io.patchbay.support.jwt.IssuerMetadata;
-import io.patchbay.support.jwt.JwtVerifier;
-import io.patchbay.support.jwt.OidcProvider;
+import io.patchbay.jwt.IssuerClient;
+import io.patchbay.jwt.IssuerException;
+import io.patchbay.jwt.IssuerMetadata;
+import io.patchbay.jwt.JwtVerifier;
+import io.patchbay.jwt.OidcProvider;
 
 import org.jspecify.annotations.Nullable;
 

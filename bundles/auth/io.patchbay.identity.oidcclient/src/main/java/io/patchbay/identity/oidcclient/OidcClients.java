@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 
 import io.patchbay.api.outbound.Outbound;
-import io.patchbay.support.jwt.OidcProvider;
+import io.patchbay.jwt.OidcProvider;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.patchbay.identity.oidcclient;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.jwt.IssuerException;
+import io.patchbay.jwt.IssuerException;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.WampError;
 

@@ -1,6 +1,7 @@
 package io.patchbay.security.definition;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.jwt.OidcProvider;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.record.AuthenticatorConfig;
 import io.patchbay.security.record.GrantRecord;
@@ -18,7 +19,6 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserRecord;
-import io.patchbay.support.jwt.OidcProvider;
 import io.patchbay.support.log.AuthMethodNames;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;

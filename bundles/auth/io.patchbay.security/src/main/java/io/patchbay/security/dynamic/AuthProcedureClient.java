@@ -9,7 +9,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.RealmSecurity;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;

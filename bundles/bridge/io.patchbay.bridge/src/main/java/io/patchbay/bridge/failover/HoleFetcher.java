@@ -4,8 +4,8 @@ import io.patchbay.bridge.failover.QueueReplicationMessage.Fetch;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Repair;
 import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.queue.ReplicatedQueue;
-import io.patchbay.support.journal.Journal;
-import io.patchbay.support.journal.Range;
+import io.patchbay.journal.Journal;
+import io.patchbay.support.disk.Range;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import io.patchbay.bridge.failover.QueueReplicationMessage.BacklogQuery;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Repair;
 import io.patchbay.bridge.queue.OutboxReplica;
 import io.patchbay.bridge.queue.QueueJournal;
-import io.patchbay.support.journal.Disk;
-import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.support.disk.Disk;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,12 +5,12 @@ import io.patchbay.bridge.failover.QueueReplicationMessage.Records;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Repair;
 import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.queue.ReplicatedQueue;
+import io.patchbay.journal.Journal;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.journal.RangeSet;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.RendezvousHash;
-import io.patchbay.support.journal.Journal;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
-import io.patchbay.support.journal.RangeSet;
+import io.patchbay.support.disk.Range;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,7 +5,7 @@ import io.patchbay.bridge.failover.QueueReplicationMessage.Move;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Moved;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.QueueJournal;
-import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.journal.JournalRecord;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.patchbay.bridge.failover;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.support.journal.JournalRecord;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;

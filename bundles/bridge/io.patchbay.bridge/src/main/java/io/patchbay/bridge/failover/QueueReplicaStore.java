@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.bridge.queue.OutboxReplica;
 import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.queue.ReplicatedQueue;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
-import io.patchbay.support.journal.RangeSet;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.journal.RangeSet;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Range;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

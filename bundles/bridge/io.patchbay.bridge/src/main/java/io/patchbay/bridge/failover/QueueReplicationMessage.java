@@ -8,9 +8,9 @@ import static io.patchbay.support.binary.LengthPrefixed.writeList;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
 import io.patchbay.bridge.queue.QueueJournal;
+import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.cluster.UnknownData;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
+import io.patchbay.support.disk.Range;
 import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;

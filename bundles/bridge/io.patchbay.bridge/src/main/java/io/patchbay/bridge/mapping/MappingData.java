@@ -5,8 +5,8 @@ import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.support.crypto.Hashes;
-import io.patchbay.support.journal.DataCatalog;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataCatalog;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.wamp.Uri;
 
 import java.io.IOException;

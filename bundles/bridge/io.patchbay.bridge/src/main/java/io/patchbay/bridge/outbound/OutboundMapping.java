@@ -24,7 +24,7 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.json.Json;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeBudget;

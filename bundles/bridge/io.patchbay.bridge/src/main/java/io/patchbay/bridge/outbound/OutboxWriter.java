@@ -10,7 +10,7 @@ import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.support.journal.Disk;
+import io.patchbay.support.disk.Disk;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;

@@ -2,12 +2,12 @@ package io.patchbay.bridge.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
-import io.patchbay.support.journal.Journal;
-import io.patchbay.support.journal.JournalReader;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
+import io.patchbay.journal.Journal;
+import io.patchbay.journal.JournalReader;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Range;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;
 

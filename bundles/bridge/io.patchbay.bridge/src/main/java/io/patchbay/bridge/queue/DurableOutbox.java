@@ -1,14 +1,14 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.support.journal.DamageReports;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
-import io.patchbay.support.journal.Journal;
-import io.patchbay.support.journal.JournalReader;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
-import io.patchbay.support.journal.RangeSet;
+import io.patchbay.journal.Journal;
+import io.patchbay.journal.JournalReader;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.journal.RangeSet;
+import io.patchbay.support.disk.DamageReports;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Range;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.EncodeLimitException;

@@ -1,10 +1,10 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
-import io.patchbay.support.journal.Journal;
-import io.patchbay.support.journal.JournalReader;
-import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.journal.Journal;
+import io.patchbay.journal.JournalReader;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

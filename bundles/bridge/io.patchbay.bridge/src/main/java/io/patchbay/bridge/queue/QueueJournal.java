@@ -1,14 +1,14 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.journal.Journal;
+import io.patchbay.journal.JournalReader;
+import io.patchbay.journal.JournalRecord;
+import io.patchbay.journal.RangeSet;
 import io.patchbay.support.binary.LengthPrefixed;
+import io.patchbay.support.disk.DamageReports;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Range;
 import io.patchbay.support.io.PrivateFiles;
-import io.patchbay.support.journal.DamageReports;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Journal;
-import io.patchbay.support.journal.JournalReader;
-import io.patchbay.support.journal.JournalRecord;
-import io.patchbay.support.journal.Range;
-import io.patchbay.support.journal.RangeSet;
 import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import static io.patchbay.support.binary.LengthPrefixed.readString;
 import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
 import io.patchbay.bridge.support.ConversionMemory;
-import io.patchbay.support.journal.ValueCodec;
+import io.patchbay.support.binary.ValueCodec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ByteSink;

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.support.journal.JournalRecord;
+import io.patchbay.journal.JournalRecord;
 
 import java.io.IOException;
 import java.util.List;

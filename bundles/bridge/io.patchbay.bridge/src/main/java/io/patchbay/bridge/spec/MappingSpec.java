@@ -6,7 +6,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.JsonValues;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;

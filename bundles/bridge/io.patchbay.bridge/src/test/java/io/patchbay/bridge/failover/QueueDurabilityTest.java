@@ -7,9 +7,9 @@ import io.patchbay.bridge.failover.SimulatedCluster.Member;
 import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
-import io.patchbay.support.journal.DamageReports;
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
+import io.patchbay.support.disk.DamageReports;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.BeforeEach;

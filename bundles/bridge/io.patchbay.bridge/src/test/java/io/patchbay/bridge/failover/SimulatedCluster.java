@@ -8,7 +8,7 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;

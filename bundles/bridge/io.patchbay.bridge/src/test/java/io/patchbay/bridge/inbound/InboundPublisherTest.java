@@ -22,7 +22,7 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.serializer.json.JsonSerializer;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;

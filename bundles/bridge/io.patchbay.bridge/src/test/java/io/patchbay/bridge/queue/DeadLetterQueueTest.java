@@ -3,8 +3,8 @@ package io.patchbay.bridge.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Journal;
+import io.patchbay.journal.Journal;
+import io.patchbay.support.disk.DataOwner;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,7 +3,7 @@ package io.patchbay.bridge.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 

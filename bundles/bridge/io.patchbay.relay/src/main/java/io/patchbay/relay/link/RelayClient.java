@@ -1,6 +1,6 @@
 package io.patchbay.relay.link;
 
-import io.patchbay.support.client.WampClient;
+import io.patchbay.client.WampClient;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

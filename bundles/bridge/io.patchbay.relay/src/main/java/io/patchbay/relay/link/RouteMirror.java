@@ -2,7 +2,7 @@ package io.patchbay.relay.link;
 
 import io.patchbay.relay.link.MirroredEntry.Key;
 import io.patchbay.relay.spec.RelayRoute;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;

@@ -1,6 +1,6 @@
 package io.patchbay.relay.link;
 
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.OpaquePayload;
 

@@ -1,7 +1,7 @@
 package io.patchbay.store.file;
 
-import io.patchbay.support.journal.CommitMark;
-import io.patchbay.support.journal.Range;
+import io.patchbay.support.disk.CommitMark;
+import io.patchbay.support.disk.Range;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -11,8 +11,8 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.NodeAggregator;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.support.journal.DataCatalog;
-import io.patchbay.support.journal.DataOwner;
+import io.patchbay.support.disk.DataCatalog;
+import io.patchbay.support.disk.DataOwner;
 
 import org.osgi.service.component.annotations.Component;
 

@@ -3,8 +3,8 @@ package io.patchbay.deployer.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.support.journal.DataOwner;
-import io.patchbay.support.journal.Disk;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

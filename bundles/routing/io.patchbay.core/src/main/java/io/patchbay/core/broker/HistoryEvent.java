@@ -4,7 +4,7 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.history.LoggedEvent;
-import io.patchbay.support.journal.ValueCodec;
+import io.patchbay.support.binary.ValueCodec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ByteSink;

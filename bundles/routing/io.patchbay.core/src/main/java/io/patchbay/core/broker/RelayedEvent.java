@@ -3,7 +3,7 @@ package io.patchbay.core.broker;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Event;

@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.HeapSized;

@@ -24,7 +24,7 @@ import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.LoginRejectedException;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.support.log.ClientFailure;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.PluginGuard;

@@ -6,7 +6,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.deploy.Deployment;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.metrics.LatencyHistogramFamily;
 import io.patchbay.support.plugin.Providers;

@@ -4,7 +4,7 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.spi.realm.Feature;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 

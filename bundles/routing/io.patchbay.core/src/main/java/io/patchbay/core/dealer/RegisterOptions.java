@@ -1,7 +1,7 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.balance.InvocationPolicy;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;

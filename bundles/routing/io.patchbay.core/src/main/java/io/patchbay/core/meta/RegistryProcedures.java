@@ -8,7 +8,7 @@ import io.patchbay.core.registry.UriPattern;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteSummary;
-import io.patchbay.support.client.RelayOptions;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

@@ -2,6 +2,7 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TraceStep.Kind;
 import io.patchbay.spi.traffic.TraceStep.NodePeer;
@@ -9,7 +10,6 @@ import io.patchbay.spi.traffic.TraceStep.Peer;
 import io.patchbay.spi.traffic.TraceStep.Request;
 import io.patchbay.spi.traffic.TraceStep.SessionPeer;
 import io.patchbay.spi.traffic.TrafficMonitor;
-import io.patchbay.support.client.RelayOptions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;

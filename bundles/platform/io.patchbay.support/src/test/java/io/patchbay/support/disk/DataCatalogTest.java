@@ -1,0 +1,219 @@
+package io.patchbay.support.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.spi.store.Change;
+import io.patchbay.testsupport.MemoryStore;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+class DataCatalogTest {
+    @TempDir Path root;
+    private MemoryStore store = new MemoryStore();
+    private DataOwner.Kind kind = DataOwner.Kind.QUEUE;
+    private Instant now = Instant.now().plus(Duration.ofHours(1));
+    private long nanos;
+    private DataCatalog catalog;
+
+    private void restart() {
+        if (catalog != null) {
+            catalog.close();
+        }
+        var layout =
+                new DataCatalog.Layout() {
+                    @Override
+                    public List<Path> roots() {
+                        return List.of(root);
+                    }
+
+                    @Override
+                    public Map<DataOwner.Kind, Path> directoriesOf(String id) {
+                        return Map.of(kind, root.resolve(id));
+                    }
+                };
+        catalog = new DataCatalog("test", root.resolve("catalog"), layout, () -> now);
+    }
+
+    @AfterEach
+    void close() {
+        catalog.close();
+    }
+
+    private Path fill() throws IOException {
+        restart();
+        catalog.attach("orders", "shop", "mapping");
+        Path segment =
+                Files.writeString(
+                        Files.createDirectory(root.resolve("orders")).resolve("0.log"), "event");
+        catalog.sweep(Set.of("orders"), nanos);
+        return segment;
+    }
+
+    private void sweepAfterDays(int days) {
+        nanos += Duration.ofDays(days).toNanos();
+        catalog.syncPurges(store);
+        catalog.sweep(Set.of(), nanos);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deletesOnlyAfterGracePeriodOfUptime(DataOwner.Kind each) throws IOException {
+        kind = each;
+        Path segment = fill();
+        sweepAfterDays(0);
+        sweepAfterDays(6);
+        now = now.plus(Duration.ofDays(1000));
+        restart();
+        sweepAfterDays(0);
+
+        assertThat(DataCatalog.listDetached())
+                .containsExactly(
+                        new DataCatalog.Detached(
+                                "test.orders",
+                                List.of(kind),
+                                "shop",
+                                "mapping",
+                                5,
+                                now.plus(Duration.ofDays(1)),
+                                false));
+        assertThat(segment).exists();
+        sweepAfterDays(1);
+        assertThat(segment.getParent()).doesNotExist();
+    }
+
+    @Test
+    void damagedCatalogDeletesNothing() throws IOException {
+        Path segment = fill();
+        sweepAfterDays(0);
+        sweepAfterDays(2);
+        Path file = root.resolve("catalog");
+        Files.writeString(file, Files.readString(file).replace("172800000", "972800000"));
+
+        restart();
+        sweepAfterDays(0);
+        sweepAfterDays(6);
+
+        assertThat(segment).exists();
+        assertThat(catalog.attach("orders", "shop", "mapping")).isTrue();
+    }
+
+    @Test
+    void purgeOutlastsRollbackOfStore() throws IOException {
+        Path segment = fill();
+        sweepAfterDays(0);
+        CompletableFuture<Void> purged = DataCatalog.purgeDetached("test.orders").orElseThrow();
+        assertThat(purged).isNotDone();
+        sweepAfterDays(0);
+        assertThat(purged).isCompleted();
+        assertThat(segment).doesNotExist();
+
+        store = new MemoryStore();
+        restart();
+        sweepAfterDays(0);
+
+        assertThat(catalog.currentId("orders")).isEqualTo("orders~1");
+        assertThat(store.map(DataCatalog.PURGES).get("test.orders")).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void latePurgeSparesOnlyDataThatChangedAfterIt(boolean hasChanged) throws IOException {
+        Path segment = fill();
+        long time = Files.getLastModifiedTime(segment).toMillis() + (hasChanged ? -1 : 1);
+        store.commit(
+                List.of(
+                        Change.put(
+                                DataCatalog.PURGES,
+                                "test.orders",
+                                ("1 " + time).getBytes(StandardCharsets.UTF_8))));
+
+        sweepAfterDays(0);
+        assertThat(Files.exists(segment)).isEqualTo(hasChanged);
+
+        assertThat(DataCatalog.purgeDetached("test.orders").isPresent()).isEqualTo(hasChanged);
+        sweepAfterDays(0);
+        assertThat(segment).doesNotExist();
+        assertThat(catalog.currentId("orders")).isEqualTo("orders~1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "QUEUE_COPY", mode = EnumSource.Mode.EXCLUDE)
+    void reportsVanishedDirectoryOnce(DataOwner.Kind each) throws IOException {
+        kind = each;
+        Path segment = fill();
+        long incidents = DamageReports.totals(kind).incidents();
+        Files.delete(segment);
+        Files.delete(segment.getParent());
+
+        catalog.close();
+        assertThat(DamageReports.totals(kind).incidents()).isEqualTo(incidents);
+        restart();
+        restart();
+
+        assertThat(DamageReports.totals(kind).incidents()).isEqualTo(incidents + 1);
+        DamageReports.resolve(segment.getParent());
+    }
+
+    @Test
+    void chargesDetachedDataToItsRealm() throws IOException {
+        fill();
+        catalog.attach("orders", "tenant", "mapping");
+        sweepAfterDays(0);
+        sweepAfterDays(1);
+        assertThat(chargedBytes()).isEqualTo(5);
+
+        restart();
+        sweepAfterDays(0);
+        assertThat(chargedBytes()).isEqualTo(5);
+
+        catalog.attach("orders", "tenant", "mapping");
+        assertThat(chargedBytes()).isZero();
+
+        sweepAfterDays(0);
+        sweepAfterDays(7);
+        assertThat(chargedBytes()).isZero();
+    }
+
+    private static long chargedBytes() {
+        return Disk.usage().stream()
+                .flatMap(disk -> disk.realms().stream())
+                .filter(realm -> realm.uri().equals("tenant"))
+                .mapToLong(DiskUsage.Realm::usedBytes)
+                .sum();
+    }
+
+    @Test
+    void purgeOfDetachedDataSparesNodeOnWhichOwnerHasReturned() throws IOException {
+        Path segment = fill();
+        sweepAfterDays(0);
+        DataCatalog.purgeDetached("test.orders").orElseThrow();
+        restart(); // stands for another node, which has not seen the purge
+        catalog.attach("orders", "shop", "mapping");
+
+        sweepAfterDays(0);
+        restart();
+        sweepAfterDays(0);
+        assertThat(segment).exists();
+
+        DataCatalog.purgeDetached("test.orders").orElseThrow();
+        restart();
+        sweepAfterDays(0);
+        assertThat(segment).doesNotExist();
+    }
+}
