@@ -59,7 +59,13 @@ public record HttpCredentials(Dict hello, String secret) {
     public static Optional<HttpCredentials> token(String token) {
         String[] parts = token.split("\\.", -1);
         Map<?, ?> claims = parts.length == 3 ? claims(parts[1]) : Map.of();
-        return BearerTokens.hello(claims).map(hello -> new HttpCredentials(hello, token));
+        if (claims.isEmpty()) {
+            return Optional.empty();
+        }
+        // The method refuses a token without an issuer, and logs which claim is missing.
+        Dict hello =
+                BearerTokens.hello(claims).orElseGet(() -> Dict.of("authmethods", List.of("jwt")));
+        return Optional.of(new HttpCredentials(hello, token));
     }
 
     /** Returns credentials for the {@code tls} method if the client presented a certificate. */

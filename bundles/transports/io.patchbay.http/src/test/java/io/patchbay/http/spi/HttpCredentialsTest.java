@@ -19,6 +19,7 @@ class HttpCredentialsTest {
                     {"authid": "joe"}                                            | ticket     | joe
                     {"iss": "a", "sub": "joe", "vsn": 1, "auth": 1, "device": 1} | oauth2 jwt | joe
                     {"iss": "a", "sub": "id-17"}                                 | jwt        | ''
+                    {"sub": "id-17"}                                             | jwt        | ''
                     {"iss": "a", "authid": "joe"}                                | jwt        | ''
                     """)
     void selectsMethodByTokenClaims(String claims, String methods, String authid) {
