@@ -128,7 +128,7 @@ class SessionRenewalTest {
         TestClient spy = kit.join();
         spy.send(new Message.Register(spy.nextRequest(), Dict.EMPTY, Uri.of(RENEW)));
         assertThat(spy.next(Message.Error.class).error()).isEqualTo(WampError.INVALID_URI);
-        spy.register("patchbay", Dict.of("match", "prefix"));
+        spy.register(".session.renew", Dict.of("match", "wildcard"));
         client.call(RENEW, "second");
         client.next(Message.Result.class);
         assertThat(error(spy, "second")).isEqualTo(WampError.AUTHENTICATION_FAILED);

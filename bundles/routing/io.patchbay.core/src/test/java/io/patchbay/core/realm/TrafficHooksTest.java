@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.core.RouterKit;
@@ -234,6 +237,45 @@ class TrafficHooksTest {
 
         assertThat(steps).contains("n2 ROUTED session", "n1 ANSWERED n2");
         assertThat(raw).allMatch(step -> step.payload().count() == 0);
+    }
+
+    @Test
+    void hidesCredentialsOfRenewals() {
+        var expiry = Authentication.unbound(REALM, Authentication.NO_EXPIRY - 1);
+        var accepted =
+                new AuthOutcome.Accepted(
+                        Identity.ofExternal("joe", List.of("staff"), "ticket", "test")
+                                .withAuthentication(expiry));
+        var exchange =
+                new PlainSecretExchange(
+                        ticket ->
+                                ticket.equals("secret")
+                                        ? CompletableFuture.completedStage(accepted)
+                                        : CompletableFuture.failedStage(
+                                                new IllegalStateException(ticket)));
+        first.addAuthMethod("ticket", request -> exchange);
+        TestClient client = first.connect();
+        client.send(
+                new Message.Hello(
+                        REALM,
+                        TestClient.ALL_ROLES
+                                .with("authmethods", List.of("ticket"))
+                                .with("authid", "joe")));
+        client.next(Message.Challenge.class);
+        client.send(new Message.Authenticate("secret", Dict.EMPTY));
+        client.next(Message.Welcome.class);
+        startTracing();
+
+        client.call("wamp.session.renew", "secret");
+        client.next(Message.Result.class);
+        client.call("wamp.session.renew", "malformed secret");
+        client.next(Message.Error.class);
+
+        assertThat(steps).contains("n1 RECEIVED", "n1 ANSWERED");
+        assertThat(raw)
+                .allMatch(step -> step.payload().count() == 0)
+                .noneMatch(step -> step.detail().get().contains("secret"));
+        assertThat(failures.toString()).contains("renewal refused").doesNotContain("secret");
     }
 
     @Test
