@@ -513,12 +513,12 @@ class TokensIT {
             assertRenews(owner, (String) requestTokens("second").get("access_token"));
         }
         try (Client jane = join("com.acme", "password", "jane", "correct horse")) {
-            String first = ticket(jane, Map.of("device_id", "first", "expiry_time_secs", 600));
-            String second = ticket(jane, Map.of("device_id", "second"));
+            String first = ticket(jane, Map.of("device_id", "renewed", "expiry_time_secs", 600));
             String local = ticket(jane, Map.of("device_id", "local", "allow_sso", false));
             try (Client session = join("com.acme", "ticket", "jane", first)) {
                 assertThat(error(session, "wamp.session.renew", List.of(local), Map.of()))
                         .isEqualTo(Wamp.AUTHENTICATION_FAILED);
+                String second = ticket(jane, Map.of("device_id", "renewed"));
                 assertRenews(session, second);
                 result(jane, "bondy.ticket.revoke", List.of(second), Map.of());
                 assertKilled(session, "was revoked");

@@ -243,4 +243,58 @@ class RenewalTest {
         node.settle();
         assertThat(node.sessions).isEmpty();
     }
+
+    private Identity ticketOfSameScope() {
+        Session issuer = node.login(REALM, "joe", "trust", "").orElseThrow();
+        node.sessions.remove(issuer);
+        var scope = new TicketScope(REALM, null, null);
+        String ticket = done(node.tickets.issue(REALM, issuer.identity(), 0, scope, 900)).token();
+        return verify(TokenKind.TICKET, "ticket", ticket);
+    }
+
+    @Test
+    void onlySessionsThatRenewOutliveReplacementOfTheirTicket() {
+        Identity first = ticketOfSameScope();
+        Session owner = join(first);
+        Session thief = join(first);
+        var pooled = thief.permissions();
+
+        ticketOfSameScope(); // the response is lost
+        advance(30);
+        assertThat(node.sessions).containsExactlyInAnyOrder(owner, thief);
+        assertThat(pooled.isCurrent()).as("a gateway verifies the ticket again").isFalse();
+        assertThat(node.join(REALM, node.begin(REALM, null), first)).isEmpty();
+        assertThat(renew(thief, first)).isEmpty();
+        Identity next = ticketOfSameScope();
+        advance(29);
+        Session renewed = renew(owner, next).orElseThrow();
+        advance(1);
+
+        assertThat(node.sessions).containsExactly(renewed);
+        assertThat(renew(thief, next)).isEmpty();
+    }
+
+    @Test
+    void revocationEndsSessionsOfReplacedTicketAtOnce() {
+        Session session = join(ticketOfSameScope());
+        revoke(ticketOfSameScope());
+
+        assertThat(renew(session, ticketOfSameScope())).isEmpty();
+        node.settle();
+        assertThat(node.sessions).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TICKET", "OAUTH2"})
+    void cleanupByNodeWithFastClockIsNoRevocation(Kind kind) {
+        Session session = join(credential(kind));
+        advance(450);
+        Session renewed = renew(session, credential(kind)).orElseThrow();
+
+        node.now = node.now.plusSeconds(450);
+        credential(kind);
+        advance(-1);
+
+        assertThat(node.sessions).containsExactly(renewed);
+    }
 }

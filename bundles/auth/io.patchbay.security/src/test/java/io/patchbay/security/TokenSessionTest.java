@@ -197,6 +197,8 @@ class TokenSessionTest {
         assertThat(guestPermissions.isCurrent()).isFalse();
         ticket("laptop");
         node.settle();
+        assertThat(node.sessions).as("the laptop may still renew").hasSize(3);
+        advance(60);
 
         assertThat(node.sessions).containsExactlyInAnyOrder(joe, tablet);
     }

@@ -158,7 +158,7 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
             if (other.id().equals(added.id())) {
                 continue;
             }
-            if (other.expiresAt() <= now && !keepsExpired) {
+            if (other.expiresAt() <= now - TokenRecords.DISCARD_DELAY_S && !keepsExpired) {
                 transaction.discard(other.key(realm));
             } else if (other.isRefreshable() == added.isRefreshable()) {
                 competing.add(other);

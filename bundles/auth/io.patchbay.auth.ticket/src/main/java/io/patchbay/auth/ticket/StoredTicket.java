@@ -8,6 +8,7 @@ import io.patchbay.spi.token.TokenRecords;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -15,8 +16,19 @@ import java.util.Map;
  *
  * @param binding the account and roles of the issuing session
  * @param browser null unless a federated login issued the ticket
+ * @param replaced see {@link TokenRecords#REPLACED}
  */
-record StoredTicket(Ticket ticket, TokenBinding binding, @Nullable Browser browser) {
+record StoredTicket(
+        Ticket ticket,
+        TokenBinding binding,
+        @Nullable Browser browser,
+        Map<String, Long> replaced) {
+    /** How long the sessions of a replaced ticket have to present its successor. */
+    private static final Duration RENEWAL_PERIOD = Duration.ofMinutes(1);
+
+    /** More than one, because a client repeats a request whose response was lost. */
+    private static final int MAX_REPLACED = 8;
+
     /** How long an expired login is kept, so that it can still be ended at the provider. */
     private static final Duration LOGOUT_PERIOD = Duration.ofDays(1);
 
@@ -39,10 +51,28 @@ record StoredTicket(Ticket ticket, TokenBinding binding, @Nullable Browser brows
     }
 
     static StoredTicket read(ConfigReader json) {
+        var replaced = new HashMap<String, Long>();
+        if (json.has(TokenRecords.REPLACED)) {
+            ConfigReader times = json.get(TokenRecords.REPLACED);
+            times.asMap().keySet().forEach(id -> replaced.put(id, times.get(id).asLong()));
+        }
         return new StoredTicket(
                 Ticket.read(json),
                 TokenBinding.read(json),
-                json.has("browser") ? Browser.read(json.get("browser")) : null);
+                json.has("browser") ? Browser.read(json.get("browser")) : null,
+                replaced);
+    }
+
+    /** Returns {@code replaced} for a ticket that replaces this one at the given time. */
+    Map<String, Long> replacedAt(long now) {
+        var times = new HashMap<String, Long>();
+        replaced.entrySet().stream()
+                .filter(entry -> entry.getValue() > now)
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(MAX_REPLACED - 1)
+                .forEach(entry -> times.put(entry.getKey(), entry.getValue()));
+        times.put(ticket.id(), now + RENEWAL_PERIOD.toSeconds());
+        return times;
     }
 
     /** Returns the ID of the browser, or else that of the ticket. */
@@ -58,6 +88,9 @@ record StoredTicket(Ticket ticket, TokenBinding binding, @Nullable Browser brows
     Map<String, Object> toJson() {
         Map<String, Object> json = ticket.claims();
         binding.write(json);
+        if (!replaced.isEmpty()) {
+            json.put(TokenRecords.REPLACED, replaced);
+        }
         if (browser != null) {
             json.put("browser", browser.toJson());
             json.put(TokenRecords.REMOVE_AT, ticket.expiresAt() + LOGOUT_PERIOD.toSeconds());

@@ -278,17 +278,25 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
      * expire first.
      */
     private Ticket store(TokenRecords.Transaction transaction, Ticket added, Subject subject) {
+        long now = authority.now();
+        // A ticket of an old password is revoked, even if it has not been removed yet.
+        String credentials = subject.binding().credentials();
+        Map<String, Long> replaced =
+                transaction
+                        .find(added.key(), StoredTicket::read)
+                        .filter(old -> old.binding().credentials().equals(credentials))
+                        .map(old -> old.replacedAt(now))
+                        .orElse(Map.of());
         transaction.put(
                 added.key(),
-                new StoredTicket(added, subject.binding(), subject.browser()).toJson());
-        long now = authority.now();
+                new StoredTicket(added, subject.binding(), subject.browser(), replaced).toJson());
         List<StoredTicket> others = storedTickets(transaction, added.authrealm(), added.authid());
         others.removeIf(other -> other.ticket().id().equals(added.id()));
         others.sort(Comparator.comparingLong(other -> -other.ticket().expiresAt()));
         for (int i = 0; i < others.size(); i++) {
             Ticket other = others.get(i).ticket();
             boolean isUnused =
-                    other.expiresAt() <= now
+                    other.expiresAt() <= now - TokenRecords.DISCARD_DELAY_S
                             && !authority.keepsExpiredSessions(added.authrealm())
                             && !others.get(i).awaitsLogout(subject.browser());
             if (isUnused || i >= settings.get().maxPerUser() - 1) {

@@ -65,9 +65,11 @@ public final class RenewalPolicy {
         boolean hasExpired =
                 previous.expiresAt() <= now
                         && (policy.closesOnTokenExpiry() || previous.isExpiryEnforced());
+        TokenRecord token = previous.token();
+        boolean isReplaced = token != null && security.isSuccessor(token, next.token(), now);
         if (hasExpired
                 || security.isRevoked(renewed)
-                || security.isRevoked(renewed.withToken(previous.token()))
+                || (!isReplaced && security.isRevoked(renewed.withToken(token)))
                 || (isUser(current) && security.bind(current, session.id()).isEmpty())) {
             return refuse("a credential of the session has expired or was revoked");
         }
@@ -116,7 +118,7 @@ public final class RenewalPolicy {
                         .toList();
     }
 
-    private static Map<TokenRecord, Long> predecessors(
+    private Map<TokenRecord, Long> predecessors(
             Authentication previous, Authentication next, long now) {
         var tokens = new HashMap<>(previous.predecessors());
         if (previous.token() != null) {
@@ -124,6 +126,7 @@ public final class RenewalPolicy {
         }
         tokens.remove(next.token());
         tokens.values().removeIf(expiresAt -> expiresAt <= now);
+        tokens.keySet().removeIf(token -> security.isSuccessor(token, next.token(), now));
         return tokens;
     }
 

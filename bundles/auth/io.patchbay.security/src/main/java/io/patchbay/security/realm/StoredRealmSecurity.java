@@ -4,6 +4,7 @@ import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
@@ -175,6 +176,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
     boolean isRevoked(Authentication verified) {
         return (verified.token() != null && records.isRevoked(verified.token()))
                 || verified.predecessors().keySet().stream().anyMatch(records::isRevoked);
+    }
+
+    /** Returns whether a session may still exchange a ticket for the one that replaced it. */
+    boolean isSuccessor(TokenRecord previous, @Nullable TokenRecord next, long now) {
+        return next != null
+                && next.key().equals(previous.key())
+                && now < records.renewalDeadline(previous);
     }
 
     public EffectiveRealmPolicy policy() {

@@ -16,8 +16,10 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -44,6 +46,9 @@ public final class TokenSessionCloser {
 
     /** The token records that were written or removed since the last sweep. Guarded by this. */
     private Set<RecordId> changed = new HashSet<>();
+
+    /** When to check the sessions of replaced tickets again, in epoch seconds. Guarded by this. */
+    private final Map<RecordId, Long> renewalDeadlines = new HashMap<>();
 
     /** The terminator of the last complete sweep. With any other, changes may have been missed. */
     private @Nullable SessionTerminator lastTerminator;
@@ -88,6 +93,14 @@ public final class TokenSessionCloser {
     private synchronized Set<RecordId> takeChanged() {
         Set<RecordId> taken = changed;
         changed = new HashSet<>();
+        long now = clock.instant().getEpochSecond();
+        renewalDeadlines.forEach(
+                (id, deadline) -> {
+                    if (deadline <= now) {
+                        taken.add(id);
+                    }
+                });
+        taken.forEach(renewalDeadlines::remove);
         return taken;
     }
 
@@ -122,7 +135,8 @@ public final class TokenSessionCloser {
             StoredRealmSecurity security,
             Predicate<TokenRecord> isChanged) {
         security.tokenSessions().hasRevocable.set(false);
-        Predicate<TokenRecord> isRemoved = isChanged.and(records::isRevoked);
+        Predicate<TokenRecord> isRemoved =
+                isChanged.and(records::isRevoked).and(token -> !deferForRenewal(token));
         Predicate<Authentication> isRevoked =
                 verified -> {
                     TokenRecord token = verified.token();
@@ -136,6 +150,26 @@ public final class TokenSessionCloser {
                                                                     < old.getValue());
                 };
         revoked.add(close(current, security, isRevoked, "the ticket or token was revoked"));
+    }
+
+    /**
+     * Returns whether the sessions of a replaced ticket still have time, and schedules their end.
+     */
+    private boolean deferForRenewal(TokenRecord token) {
+        long deadline = records.renewalDeadline(token);
+        if (deadline <= clock.instant().getEpochSecond()) {
+            return false;
+        }
+        RecordId id = RecordId.of(token);
+        boolean isFirst;
+        synchronized (this) {
+            isFirst = !renewalDeadlines.containsKey(id);
+            renewalDeadlines.merge(id, deadline, Math::min);
+        }
+        if (isFirst) {
+            invalidatePermissions(id);
+        }
+        return true;
     }
 
     private void closeExpired(

@@ -3,6 +3,7 @@ package io.patchbay.security.record;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Authentication.TokenRecord;
+import io.patchbay.spi.token.TokenRecords;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;
 
@@ -85,6 +86,21 @@ public interface RecordView {
         return find(RecordId.of(token), json -> json.get("id").asString())
                 .filter(token.id()::equals)
                 .isEmpty();
+    }
+
+    /**
+     * Returns the time, in seconds since the epoch, until which the sessions of a replaced ticket
+     * may present its successor; 0 if there is none.
+     */
+    default long renewalDeadline(TokenRecord token) {
+        return find(
+                        RecordId.of(token),
+                        json ->
+                                json.has(TokenRecords.REPLACED)
+                                        ? json.get(TokenRecords.REPLACED)
+                                                .getLong(token.id(), 0, 0, Long.MAX_VALUE)
+                                        : 0L)
+                .orElse(0L);
     }
 
     default List<SourceRecord> sources(Uri realm) {

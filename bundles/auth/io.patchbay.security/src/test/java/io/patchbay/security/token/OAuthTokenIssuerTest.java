@@ -261,7 +261,7 @@ class OAuthTokenIssuerTest {
         assertThat(isValid(login)).isTrue();
         assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(6);
 
-        now = now.plusSeconds(900);
+        now = now.plusSeconds(960);
         clientToken();
         assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(2);
     }

@@ -216,7 +216,7 @@ class TicketIssuerTest {
     @Test
     void evictsExpiredTickets() {
         issue("joe", request(null, null, "d1"));
-        now = now.plusSeconds(1000);
+        now = now.plusSeconds(1060);
 
         issue("joe", request(null, null, "d2"));
 

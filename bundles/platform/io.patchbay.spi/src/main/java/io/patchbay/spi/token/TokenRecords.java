@@ -24,6 +24,18 @@ public interface TokenRecords {
      */
     String REMOVE_AT = "remove_at";
 
+    /**
+     * The optional field of a ticket that maps the IDs of the tickets it has replaced to the time,
+     * in seconds since the epoch, at which their sessions end unless they have been renewed.
+     */
+    String REPLACED = "replaced";
+
+    /**
+     * The seconds after its expiry for which a record is not discarded. A node whose clock is
+     * behind would take the removal for a revocation, and end sessions that have been renewed.
+     */
+    long DISCARD_DELAY_S = 60;
+
     /** Returns the record with the given key. */
     <T> Optional<T> find(TokenKey key, Function<ConfigReader, T> parser);
 
