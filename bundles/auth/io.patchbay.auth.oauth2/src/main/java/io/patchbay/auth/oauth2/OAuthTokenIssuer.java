@@ -256,7 +256,7 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
         return OAuthTokenVerifier.grant(authority.records(), claims)
                 .filter(
                         stored ->
-                                stored.generation() == generation || isRepeated(stored, claims)
+                                (stored.generation() == generation || isRepeated(stored, claims))
                                         ? isUsable(claims.realm(), stored)
                                         : stored.generation() > generation)
                 .isPresent();

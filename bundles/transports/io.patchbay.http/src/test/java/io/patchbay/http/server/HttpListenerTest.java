@@ -221,6 +221,8 @@ class HttpListenerTest {
             assertThat(fixture.listener().addresses()).isEmpty();
             assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
             fixture.listener().unbindRoute(route);
+            assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 503 ");
+            fixture.listener().deactivate();
             assertThat(client.readToEnd()).isEmpty();
         }
     }
