@@ -49,7 +49,9 @@ public final class CompiledSchema implements JsonSchema {
         parsed.patterns()
                 .forEach(
                         (pattern, location) ->
-                                patterns.put(pattern, compilePattern(pattern, location)));
+                                patterns.put(
+                                        pattern,
+                                        parsed.patternCompiler().compile(pattern, location)));
         validator = newValidator(pattern -> Optional.ofNullable(patterns.get(pattern)));
         root = this;
         try {
@@ -65,15 +67,6 @@ public final class CompiledSchema implements JsonSchema {
         this.validator = root.validator;
         this.schema = schema;
         this.isContextFree = root.isContextFree;
-    }
-
-    private static SchemaPattern compilePattern(String pattern, String location) {
-        try {
-            return SchemaPattern.compile(pattern);
-        } catch (IllegalArgumentException e) {
-            throw new InvalidSchemaException(
-                    location, "'" + pattern + "' cannot be enforced: " + e.getMessage());
-        }
     }
 
     static Validator newValidator(Function<String, Optional<SchemaPattern>> patterns) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.json.JsonPointer;
 import io.patchbay.jsonschema.Subschema.Use;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,8 @@ final class SchemaGraph {
     private final Map<String, List<Subschema>> byId = new HashMap<>();
 
     private final Queue<Subschema> unresolved = new ArrayDeque<>();
+    private final SchemaBudget budget =
+            new SchemaBudget("the paths and IDs of its parts", DecodeBudget.DEFAULT_LIMIT_BYTES);
     private final Subschema root;
 
     SchemaGraph(Object schema, Map<String, ?> shared) {
@@ -83,6 +86,9 @@ final class SchemaGraph {
         if (known != null) {
             return known;
         }
+        if (parent == null) {
+            budget.charge(pathLengths(source, 0), location);
+        }
         var schema =
                 new Subschema(
                         location, source, parent, parent == null ? DEFAULT_BASE : parent.base);
@@ -93,6 +99,22 @@ final class SchemaGraph {
         schema.mapSubschemas(
                 (keyword, at, child) -> add(at, child, schema).uses.add(new Use(schema, keyword)));
         return schema;
+    }
+
+    /** Returns the total length of the pointers in a value, which repeat all enclosing keys. */
+    private static long pathLengths(@Nullable Object value, long length) {
+        long total = length;
+        if (value instanceof Map<?, ?> members) {
+            for (Map.Entry<?, ?> member : members.entrySet()) {
+                int step = 1 + String.valueOf(member.getKey()).length();
+                total += pathLengths(member.getValue(), length + step);
+            }
+        } else if (value instanceof Collection<?> items) {
+            for (Object item : items) {
+                total += pathLengths(item, length + 2);
+            }
+        }
+        return total;
     }
 
     private void identify(Subschema schema) {
@@ -113,7 +135,10 @@ final class SchemaGraph {
                 ids.add(schema.base + "#" + anchor);
             }
         }
-        ids.forEach(id -> byId.computeIfAbsent(id, unused -> new ArrayList<>()).add(schema));
+        for (String each : ids) {
+            budget.charge(3L * each.length(), schema.location); // a URI has two more copies
+            byId.computeIfAbsent(each, unused -> new ArrayList<>()).add(schema);
+        }
     }
 
     private void resolveReference(Subschema schema) {
@@ -130,6 +155,7 @@ final class SchemaGraph {
                 throw schema.invalid(
                         keyword, "'" + value + "' cannot be resolved within the document");
             }
+            budget.charge(target.location.length(), schema.location);
             schema.target = target;
             target.uses.add(new Use(schema, "$ref"));
         }

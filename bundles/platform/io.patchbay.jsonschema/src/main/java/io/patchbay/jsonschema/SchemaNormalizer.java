@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  */
 final class SchemaNormalizer {
     private static final Pattern UNSAFE_IN_NAME = Pattern.compile("[^A-Za-z0-9._-]|^$");
+    private static final int MAX_ID_LENGTH_FOR_NAME = 200;
     private static final Set<String> REMOVED =
             Set.of(
                     "$anchor",
@@ -89,7 +90,11 @@ final class SchemaNormalizer {
                                 .map(Use::keyword)
                                 .noneMatch(Subschema.DEFINITIONS::contains);
         String path =
-                isInline && schema.keywords.get("$id") instanceof String id ? id : schema.location;
+                isInline
+                                && schema.keywords.get("$id") instanceof String id
+                                && id.length() <= MAX_ID_LENGTH_FOR_NAME
+                        ? id
+                        : schema.location;
         String preferred =
                 UNSAFE_IN_NAME.matcher(path.substring(path.lastIndexOf('/') + 1)).replaceAll("_");
         String name = preferred;

@@ -6,6 +6,7 @@ import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.api.schema.ParsedSchema;
 import io.patchbay.api.schema.SchemaCompiler;
 import io.patchbay.json.JsonPointer;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +27,8 @@ final class SchemaParser implements SchemaCompiler.Parser {
     private final Map<String, ?> definitions;
     private final Set<String> uncheckedPatterns;
     private final Set<Map.Entry<Dialect, Object>> checked = new HashSet<>();
+    private final PatternCompiler patternCompiler =
+            new PatternCompiler(DecodeBudget.DEFAULT_LIMIT_BYTES);
 
     /** Lets the schemas that use a definition share one copy of it. */
     private final Map<Object, Object> copies = new HashMap<>();
@@ -35,7 +38,10 @@ final class SchemaParser implements SchemaCompiler.Parser {
      * @param isContextFree whether the outcome of each keyword depends only on the value
      */
     record Parsed(
-            Map<String, Object> normalized, Map<String, String> patterns, boolean isContextFree)
+            Map<String, Object> normalized,
+            Map<String, String> patterns,
+            PatternCompiler patternCompiler,
+            boolean isContextFree)
             implements ParsedSchema {
         @Override
         public JsonSchema compile() {
@@ -78,6 +84,7 @@ final class SchemaParser implements SchemaCompiler.Parser {
         return new Parsed(
                 normalizer.normalize(copy -> copies.computeIfAbsent(copy, key -> key)),
                 patterns,
+                patternCompiler,
                 !graph.has("unevaluatedItems") && !graph.has("unevaluatedProperties"));
     }
 

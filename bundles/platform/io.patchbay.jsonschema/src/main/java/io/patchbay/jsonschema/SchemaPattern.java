@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import dev.harrel.jsonschema.JsonNode;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A regular expression of ECMAScript as expressions of RE2, which matches in linear time.
@@ -14,11 +15,25 @@ import java.util.List;
  * @param forbidden what it does not contain
  */
 record SchemaPattern(List<Pattern> required, List<Pattern> forbidden) {
+    private static final long PART_BYTES = 256;
+    private static final long INSTRUCTION_BYTES = 64;
+
     /**
      * @throws IllegalArgumentException if the pattern is invalid or has no equivalent
      */
     static SchemaPattern compile(String pattern) {
         return new PatternTranslator(pattern).translate();
+    }
+
+    /** Returns the approximate heap size. */
+    long estimatedBytes() {
+        return Stream.concat(required.stream(), forbidden.stream())
+                .mapToLong(SchemaPattern::sizeOf)
+                .sum();
+    }
+
+    private static long sizeOf(Pattern part) {
+        return PART_BYTES + INSTRUCTION_BYTES * part.programSize() + 2L * part.pattern().length();
     }
 
     /** Matches some text of a node, and charges that to the current evaluation. */

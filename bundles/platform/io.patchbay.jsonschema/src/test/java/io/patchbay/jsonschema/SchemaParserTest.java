@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,31 @@ class SchemaParserTest {
                 .isEqualTo(
                         json(
                                 "{'prefixItems': [{'$ref': '#/$defs/T'}], '$defs': {'T': {'items': {'$ref': '#/$defs/T'}}}}"));
+    }
+
+    @Test
+    void refusesLongNameThatItsPartsMultiplyBeyondTheHeap() {
+        String name = "n".repeat(1 << 20);
+        int count = (int) (DecodeBudget.DEFAULT_LIMIT_BYTES / name.length()) + 1;
+        var parts = Map.of("allOf", Collections.nCopies(count, true));
+        var anchors = Collections.nCopies(count, Map.of("$anchor", "a"));
+
+        assertThatThrownBy(() -> new CompiledSchema(Map.of("properties", Map.of(name, parts))))
+                .hasMessageContaining("too large for the heap");
+        assertThatThrownBy(() -> new CompiledSchema(Map.of("$id", name, "allOf", anchors)))
+                .hasMessageContaining("too large for the heap");
+    }
+
+    @Test
+    void limitsTotalSizeOfDistinctPatterns() {
+        String large = "(a{1000}){10}";
+        var compiler = new PatternCompiler(1_000_000);
+
+        compiler.compile(large, "#/a");
+        compiler.compile(large, "#/b");
+
+        assertThatThrownBy(() -> compiler.compile(large + "c", "#/c"))
+                .hasMessageContaining("#/c: the compiled patterns are too large");
     }
 
     @Test
