@@ -44,6 +44,7 @@ final class SchemaImporter {
                     "then",
                     "else",
                     "contains",
+                    "contentSchema",
                     "propertyNames",
                     "unevaluatedItems",
                     "unevaluatedProperties");

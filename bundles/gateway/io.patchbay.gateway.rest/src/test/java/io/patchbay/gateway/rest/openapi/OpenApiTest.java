@@ -62,6 +62,17 @@ class OpenApiTest {
     }
 
     @Test
+    void importsReferenceInContentSchema() throws Exception {
+        String body = "{\"contentSchema\": {\"$ref\": \"#/components/schemas/Tool\"}}";
+        String components = "\"components\": {\"schemas\": {\"Tool\": {}}}, \"paths\"";
+        String document =
+                DOCUMENT.replace("{\"type\": \"object\"}", body).replace("\"paths\"", components);
+
+        assertThat(compile(document).versions().getFirst().schemas().definitions())
+                .containsKey("Tool");
+    }
+
+    @Test
     void normalizesSchemasOfOlderDrafts() throws Exception {
         String tuple = "{\"items\": [{}], \"additionalItems\": false}";
         var version =
