@@ -1,5 +1,6 @@
 import * as store from 'idb-keyval';
 import * as oauth from 'oauth4webapi';
+import { WampError } from './messages.js';
 import type { Login } from './options.js';
 
 const MIN_REQUEST_TIMEOUT_MS = 2_500;
@@ -106,9 +107,14 @@ export function browserLogin(options: BrowserLoginOptions): BrowserLogin {
   async function redeemCode() {
     if (!callback) return;
     const { parameters, state, verifier } = callback;
+    if (parameters.has('error')) {
+      callback = undefined;
+      throw new WampError('wamp.error.authentication_denied', [parameters.get('error_description') ?? parameters.get('error')]);
+    }
     const tokens = await requestTokens((server) => oauth.authorizationCodeGrantRequest(
       server, client, oauth.None(), oauth.validateAuthResponse(server, client, parameters, state), redirectUri, verifier, http()));
     callback = undefined;
+    if (!tokens) return; // another tab may have logged in meanwhile
     const previous = await store.get<Tokens>(key);
     await store.set(key, tokens);
     // Moves the other tabs to the new login at once. If this fails, their next renewal does.

@@ -55,6 +55,22 @@ test('ignores a code that it has not asked for', async () => {
   assert.deepEqual(forms, []);
 });
 
+test('a refused code leaves the login of the other tabs intact', async () => {
+  location.search = `?code=expired&state=${(await expectLoginForm(openTab())).get('state')}`;
+  const late = openTab();
+  const other = await logIn();
+  fault = () => Response.json({ error: 'invalid_grant' }, { status: 400 });
+  location.replace = () => assert.fail('logged out');
+  assert.deepEqual([await late.token(), await other.token()], ['a1', 'a1']);
+});
+
+test('reports a denied authorization once, as a refused login', async () => {
+  location.search = `?error=access_denied&state=${(await expectLoginForm(openTab())).get('state')}`;
+  const tab = openTab();
+  await assert.rejects(tab.token(), { error: 'wamp.error.authentication_denied', message: 'access_denied' });
+  await expectLoginForm(tab);
+});
+
 test('tabs share a valid token and one refresh', async () => {
   const tabs = [await logIn(), openTab()];
   assert.equal(await tabs[1].token(), 'a1');
