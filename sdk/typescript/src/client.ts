@@ -99,9 +99,11 @@ export class Client<C extends Contracts = NoContracts> {
   subscribe<Uri extends string, M extends Match = 'exact'>(
     topic: Uri, handler: (event: EventOf<C, Uri, M>) => unknown, options?: SubscribeOptions<M>,
   ): Promise<() => void> {
-    const onEvent: autobahn.SubscribeHandler = (args, kwargs, details) =>
-      this.#notify(() => handler({ ...details, args, kwargs } as EventOf<C, Uri, M>));
-    return this.#bind(topic, async (wamp) => {
+    return this.#bind(topic, async (wamp, lifetime) => {
+      // If a handler unsubscribed while AutobahnJS delivers an event, the next handler would miss that event.
+      const onEvent: autobahn.SubscribeHandler = (args, kwargs, details) => queueMicrotask(() => {
+        if (!lifetime.reason) this.#notify(() => handler({ ...details, args, kwargs } as EventOf<C, Uri, M>));
+      });
       const subscription = await wamp.subscribe(topic, onEvent, options);
       return { remove: () => subscription.unsubscribe(), revoked: Reflect.get(subscription, 'on_unsubscribe') };
     });
@@ -118,23 +120,15 @@ export class Client<C extends Contracts = NoContracts> {
     handler: (invocation: Invocation<C, Uri>) => Awaitable<FirstResult<C['procedures'], Uri> | ResultOf<C['procedures'], Uri>>,
     options?: RegisterOptions,
   ): Promise<() => void> {
-    const endpoint: autobahn.RegisterEndpoint = async (args, kwargs, details) => {
-      try {
-        const value: unknown = await handler({ ...details, args, kwargs } as Invocation<C, Uri>);
-        const result = value instanceof Result ? value : new Result(value === undefined ? [] : [value], {});
-        checkPayload(result.args, result.kwargs);
-        return new autobahn.Result(result.args, result.kwargs);
-      } catch (error) {
-        // NOT_CONNECTED from a nested request would tell the caller that its own call was not executed.
-        if (error instanceof WampError && error.error !== NOT_CONNECTED) {
-          throw new autobahn.Error(error.error, error.args, error.kwargs);
-        }
-        this.#report(error);
-        throw new autobahn.Error('wamp.error.runtime_error');
-      }
-    };
     return this.#bind(uri, async (wamp) => {
-      const registration = await wamp.register(uri, endpoint, options);
+      const registration = await wamp.register(uri, async (args, kwargs, details) => {
+        const response = await respond(() => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
+          this.#report(error);
+          return new WampError('wamp.error.runtime_error');
+        });
+        if (response instanceof WampError) throw new autobahn.Error(response.error, response.args, response.kwargs);
+        return new autobahn.Result(response.args, response.kwargs);
+      }, options);
       return { remove: () => registration.unregister(), revoked: Reflect.get(registration, 'on_unregister') };
     }, options?.force_reregister);
   }
@@ -232,7 +226,7 @@ export class Client<C extends Contracts = NoContracts> {
   }
 
   /** Creates a binding in each session. Only the first refusal is thrown; later ones are reported and retried. */
-  #bind(uri: string, create: (wamp: autobahn.Session) => Promise<Binding>, isForced = false): Promise<() => void> {
+  #bind(uri: string, create: (wamp: autobahn.Session, lifetime: Scope) => Promise<Binding>, isForced = false): Promise<() => void> {
     const lifetime = new Scope(this.#scope);
     let isRestoring = false;
     return lifetime.wait(new Promise<() => void>((resolve) => {
@@ -240,7 +234,7 @@ export class Client<C extends Contracts = NoContracts> {
         const scope = new Scope(lifetime, session);
         for (let failures = 0; !scope.reason; failures++) {
           try {
-            const { remove, revoked } = await session.request<Binding>(create);
+            const { remove, revoked } = await session.request<Binding>((wamp) => create(wamp, lifetime));
             scope.onEnd(() => session.request(remove).catch(() => {})); // fails if it is gone already
             isRestoring = true;
             resolve(() => lifetime.end());
@@ -278,6 +272,21 @@ export class Client<C extends Contracts = NoContracts> {
   readonly #report = (error: unknown): void => {
     queueMicrotask(() => (this.#options.onError ?? console.error)(error));
   };
+}
+
+/** Runs a procedure, and returns the result or error for its caller. Throws what the caller must not or cannot get. */
+async function respond(procedure: () => unknown): Promise<Result | WampError> {
+  let response: Result | WampError;
+  try {
+    const value = await procedure();
+    response = value instanceof Result ? value : new Result(value === undefined ? [] : [value], {});
+  } catch (error) {
+    // NOT_CONNECTED from a nested request would tell the caller that its own call was not executed.
+    if (!(error instanceof WampError) || error.error === NOT_CONNECTED) throw error;
+    response = error;
+  }
+  checkPayload(response.args, response.kwargs);
+  return response;
 }
 
 /** Throws if a payload cannot be sent. AutobahnJS would drop the message with an unhandled rejection. */

@@ -18,6 +18,27 @@ export async function getToken(scope: Scope, login?: Login, stale?: string): Pro
   return token;
 }
 
+/**
+ * Opens a connection. If that fails, the WebSocket of Node.js 22 fires only `error`. AutobahnJS neither handles that
+ * event nor exposes the socket, so the class is replaced while it creates one.
+ */
+function openConnection(connection: autobahn.Connection, onClose: () => boolean): void {
+  connection.onclose = onClose;
+  const original = globalThis.WebSocket;
+  if (!original || typeof document !== 'undefined') return connection.open();
+  globalThis.WebSocket = class extends original {
+    constructor(url: string | URL, protocols?: string | string[]) {
+      super(url, protocols);
+      this.onerror = onClose;
+    }
+  };
+  try {
+    connection.open();
+  } finally {
+    globalThis.WebSocket = original;
+  }
+}
+
 /** One connection with its WAMP session. Ending the scope closes both. */
 export class Session extends Scope {
   authid = '';
@@ -39,15 +60,17 @@ export class Session extends Scope {
     const welcome = new Promise<{ authid: string }>((resolve) => {
       connection.onopen = (_session, details) => resolve(details);
     });
-    connection.onclose = () => {
+    const onClose = () => {
       this.end(new WampError(NOT_CONNECTED, [`No connection to ${url}`]));
       return true; // turns off the retries of AutobahnJS
     };
-    connection.open();
+    openConnection(connection, onClose);
     if (!connection.session) throw this.reason;
     this.#wamp = connection.session;
     this.#wamp.onleave = (reason, details) => this.end(new WampError(reason, [details.message]));
     this.onEnd(() => {
+      // A stalled connection may recover, and deliver events that the next session gets too.
+      Object.assign(connection.transport, { onmessage() {} });
       if (connection.isConnected && connection.isOpen) connection.close();
       // A dead peer never answers GOODBYE.
       setTimeout(() => connection.isConnected && connection.transport.close(1000), 0);

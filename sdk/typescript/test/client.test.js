@@ -55,6 +55,15 @@ routerTest('checks the connection as soon as a page wakes up', async (router) =>
   assert.equal(router.messages(CALL, 'bondy.ping').length, 1);
 });
 
+routerTest('reconnects after an error that no close event follows', async (router) => {
+  const original = WebSocket;
+  await router.connect();
+  router.socket.onerror();
+  await router.advance(1);
+  assert.equal(router.sockets.length, 2);
+  assert.equal(WebSocket, original);
+});
+
 routerTest('stays closed', async (router) => {
   const client = await router.connect();
   client.close();
@@ -102,6 +111,7 @@ routerTest('restores only the subscriptions that are still wanted', async (route
   router.socket.close();
   await router.advance(1);
   router.socket.deliver(EVENT, 1, 1, {}, ['event']);
+  await router.advance(1);
   assert.deepEqual(events, ['event']);
   assert.deepEqual(router.messages(SUBSCRIBE).map((message) => message[3]), ['kept', 'removed', 'denied', 'kept']);
   assert.equal(router.messages(UNSUBSCRIBE).length, 1);
@@ -115,7 +125,47 @@ routerTest('keeps a subscription that overlaps with the removal of another', asy
   await client.subscribe('topic', handler);
   await router.advance(1);
   router.socket.deliver(EVENT, 1, 1, {});
+  await router.advance(1);
   assert.equal(handler.mock.callCount(), 1);
+});
+
+routerTest('delivers an event to all handlers while one unsubscribes', async (router) => {
+  router.responders.topic = () => 1;
+  const client = await router.connect();
+  const events = [];
+  const unsubscribe = await client.subscribe('topic', () => { events.push('once'); unsubscribe(); });
+  await client.subscribe('topic', () => events.push('always'));
+  router.socket.deliver(EVENT, 1, 1, {});
+  router.socket.deliver(EVENT, 1, 2, {});
+  await router.advance(1);
+  assert.deepEqual(events, ['once', 'always', 'always']);
+});
+
+routerTest('ignores what arrives late on an abandoned or closed connection', async (router) => {
+  router.responders.uri = () => 1;
+  const client = await router.connect();
+  const handler = router.t.mock.fn();
+  await client.subscribe('uri', handler);
+  await client.register('uri', handler);
+  router.socket.isSilent = true;
+  await router.advance(26);
+  for (const socket of router.sockets) {
+    if (socket === router.socket) client.close();
+    socket.deliver(EVENT, 1, 1, {});
+    socket.deliver(INVOCATION, 1, 1, {});
+    await router.advance(1);
+  }
+  assert.equal(handler.mock.callCount(), 0);
+});
+
+routerTest('answers an invocation whose result or error is not JSON', async (router) => {
+  router.responders.procedure = () => 1;
+  const client = await router.connect();
+  await client.register('procedure', inTurn(1n, () => { throw new WampError('app.error', [1n]); }));
+  router.socket.deliver(INVOCATION, 1, 1, {});
+  router.socket.deliver(INVOCATION, 2, 1, {});
+  await router.advance(1);
+  assert.deepEqual(router.messages(ERROR).map((error) => error[4]), Array(2).fill('wamp.error.runtime_error'));
 });
 
 routerTest('registers again once the lost session is gone, and hides unexpected errors', async (router) => {
