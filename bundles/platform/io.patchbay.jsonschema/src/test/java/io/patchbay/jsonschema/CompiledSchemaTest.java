@@ -271,6 +271,8 @@ class CompiledSchemaTest {
         assertThat(details("{'items': {'pattern': '^a+$'}}", List.of(text, text)))
                 .containsExactly(tooLong);
         assertThat(details("{'pattern': '^.*[a-z]{1000}!'}", text)).containsExactly(tooLong);
+        assertThat(details("{'pattern': '^(a{1,30} ?){1,100}$'}", "a".repeat(2900)))
+                .containsExactly(tooLong);
         assertThat(
                         details(
                                 "{'items': {'pattern': '^.{1,500}$'}}",
