@@ -16,6 +16,9 @@ final class PatternTranslator {
     /** RE2/J expands counted repetitions, and does not limit the product of nested ones. */
     private static final int MAX_ATOMS = 50_000;
 
+    /** The number of atoms up to which overlapping matches of a repetition are cheap. */
+    private static final int MAX_SMALL_REPETITION = 100;
+
     private static final int MAX_COUNT = 1000;
     private static final int MAX_DEPTH = 100;
     private static final int MAX_TRANSLATED_LENGTH = 1 << 20;
@@ -48,6 +51,11 @@ final class PatternTranslator {
     private int depth;
     private long atoms;
 
+    /** Whether the expression so far matches texts of several lengths. */
+    private boolean isVariable;
+
+    private boolean mayOverlap;
+
     PatternTranslator(String source) {
         this.source = source;
         token = QUANTIFIER.matcher(source);
@@ -64,6 +72,7 @@ final class PatternTranslator {
             output.append('^');
             group();
             parts.add(compileFrom(start));
+            isVariable = false;
         }
         int start = output.length();
         output.append(isAnchored ? "^" : "");
@@ -74,7 +83,7 @@ final class PatternTranslator {
             throw new IllegalArgumentException("unmatched )");
         }
         required.add(compileFrom(start));
-        return new SchemaPattern(List.copyOf(required), List.copyOf(forbidden));
+        return new SchemaPattern(List.copyOf(required), List.copyOf(forbidden), mayOverlap);
     }
 
     private com.google.re2j.Pattern compileFrom(int start) {
@@ -95,12 +104,14 @@ final class PatternTranslator {
             if (accept('|')) {
                 output.append('|');
                 count++;
+                isVariable = true;
             } else if (accept(ASSERTION)) {
                 output.append(token.group());
             } else {
                 atom();
-                int copies = quantifier();
-                atoms = before + (atoms - before) * copies;
+                if (accept(QUANTIFIER)) {
+                    repetition(before);
+                }
             }
             checkSize();
         }
@@ -145,11 +156,18 @@ final class PatternTranslator {
         depth--;
     }
 
-    /** Translates a quantifier, if there is one, and returns how often RE2 copies its atom. */
+    /** Translates the quantifier of the atoms from the given index on. */
+    private void repetition(long firstAtom) {
+        atoms = firstAtom + (atoms - firstAtom) * quantifier();
+        mayOverlap |=
+                isVariable
+                        && !token.group(1).equals("?")
+                        && atoms - firstAtom > MAX_SMALL_REPETITION;
+        isVariable |= token.group(2) == null || token.group(3) != null;
+    }
+
+    /** Translates the current quantifier, and returns how often RE2 copies its atom. */
     private int quantifier() {
-        if (!accept(QUANTIFIER)) {
-            return 1;
-        }
         if (token.group(2) == null) {
             output.append(token.group(1));
             return 1;

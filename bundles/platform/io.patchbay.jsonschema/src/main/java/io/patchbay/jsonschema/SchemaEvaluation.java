@@ -34,11 +34,6 @@ final class SchemaEvaluation {
     /** The size of a compiled pattern that counts as simple. */
     private static final int INSTRUCTIONS_PER_WEIGHT = 16;
 
-    /**
-     * Fits one repetition with the largest count. Several of them can split a text in many ways.
-     */
-    private static final int MAX_SINGLE_ATTEMPT_INSTRUCTIONS = 2048;
-
     /** The limit for all patterns together, in characters times the weight of the pattern. */
     private static final long MAX_MATCH_COST = 1 << 20;
 
@@ -163,16 +158,14 @@ final class SchemaEvaluation {
     }
 
     /** Charges a pass of a regular expression over some text of the node. */
-    void spendOnMatch(Pattern pattern, String text, JsonNode node) {
+    void spendOnMatch(Pattern pattern, boolean mayOverlap, String text, JsonNode node) {
         // Without an anchor, every character starts an attempt, and all of them may stay alive.
         boolean isAnchored = pattern.pattern().startsWith("^");
         long weight = 1L + pattern.programSize() / INSTRUCTIONS_PER_WEIGHT;
         spend(1 + (isAnchored ? 1 : weight) * text.length() / 2, node);
         // Only a loop matches text that is longer than the program, and it can start attempts too.
         boolean isSingleAttempt =
-                isAnchored
-                        && text.length() <= pattern.programSize()
-                        && pattern.programSize() <= MAX_SINGLE_ATTEMPT_INSTRUCTIONS;
+                isAnchored && text.length() <= pattern.programSize() && !mayOverlap;
         matchCost += (isSingleAttempt ? 1 : weight) * text.length();
         if (matchCost > MAX_MATCH_COST) {
             throw new ValidationAbortedException(

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  *
  * @param required what a matching text contains
  * @param forbidden what it does not contain
+ * @param mayOverlap whether a large repetition can begin at several positions despite an anchor
  */
-record SchemaPattern(List<Pattern> required, List<Pattern> forbidden) {
+record SchemaPattern(List<Pattern> required, List<Pattern> forbidden, boolean mayOverlap) {
     private static final long PART_BYTES = 256;
     private static final long INSTRUCTION_BYTES = 64;
 
@@ -42,10 +43,10 @@ record SchemaPattern(List<Pattern> required, List<Pattern> forbidden) {
                 && forbidden.stream().noneMatch(part -> find(part, text, node));
     }
 
-    private static boolean find(Pattern part, String text, JsonNode node) {
+    private boolean find(Pattern part, String text, JsonNode node) {
         SchemaEvaluation evaluation = SchemaEvaluation.current();
         if (evaluation != null) {
-            evaluation.spendOnMatch(part, text, node);
+            evaluation.spendOnMatch(part, mayOverlap, text, node);
         }
         return part.matcher(text).find();
     }

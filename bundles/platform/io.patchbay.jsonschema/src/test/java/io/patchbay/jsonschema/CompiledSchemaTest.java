@@ -273,6 +273,13 @@ class CompiledSchemaTest {
         assertThat(details("{'pattern': '^.*[a-z]{1000}!'}", text)).containsExactly(tooLong);
         assertThat(details("{'pattern': '^(a{1,30} ?){1,100}$'}", "a".repeat(2900)))
                 .containsExactly(tooLong);
+        for (String pattern : List.of("^(a{1,30} ?){1,30}$", "^a*a{1,900}$", "^(a{1,900})+$")) {
+            assertThat(
+                            details(
+                                    "{'items': {'pattern': '" + pattern + "'}}",
+                                    Collections.nCopies(60, "a".repeat(800))))
+                    .containsExactly(tooLong);
+        }
         assertThat(
                         details(
                                 "{'items': {'pattern': '^.{1,500}$'}}",
