@@ -30,7 +30,8 @@ async function restore(checkpoints, changed, report) {
   for (const { node, id } of changed) {
     report(node, 'restoring');
     try {
-      await api.post(`${checkpoints}/${encodeURIComponent(id)}/restore`, undefined, { node });
+      const attempt = () => api.post(`${checkpoints}/${encodeURIComponent(id)}/restore`, undefined, { node });
+      await attempt().catch(attempt).catch(attempt); // an overloaded node can let a request time out
       report(node, 'restored');
     } catch (error) {
       report(node, 'not restored');

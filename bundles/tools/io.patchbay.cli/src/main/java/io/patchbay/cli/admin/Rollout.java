@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  */
 record Rollout(Client client, Kind kind, Consumer<String> progress) {
 
+    /** An overloaded node can let a request time out, which must not leave it changed. */
+    private static final int RESTORE_ATTEMPTS = 3;
+
     enum Kind {
         INSTALL,
         ROLLBACK,
@@ -154,10 +157,7 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
         var failures = new ArrayList<String>();
         for (Checkpoint step : changed) {
             try {
-                client.send(
-                        "POST",
-                        on(step.node, checkpointsPath() + "/" + encode(step.id) + "/restore"),
-                        null);
+                restore(step);
                 progress.accept(step.node + ": restored");
             } catch (CommandException e) {
                 failures.add("Failed to restore node " + step.node + ": " + e.getMessage());
@@ -172,6 +172,20 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
                 ? "All changes were undone."
                 : String.join("\n", failures)
                         + "\nThe nodes may differ; see 'patchbay bundle diff'.";
+    }
+
+    private void restore(Checkpoint step) throws IOException {
+        String path = on(step.node, checkpointsPath() + "/" + encode(step.id) + "/restore");
+        for (int attempt = 1; ; attempt++) {
+            try {
+                client.send("POST", path, null);
+                return;
+            } catch (CommandException e) {
+                if (attempt == RESTORE_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private String checkpointsPath() {

@@ -79,7 +79,9 @@ class RolloutTest {
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         e -> assertThat(e.hint()).contains("node 1: cannot restore"));
-        assertThat(requests).containsExactly("change0", "change1", "restore1", "restore0");
+        assertThat(requests)
+                .containsExactly(
+                        "change0", "change1", "restore1", "restore1", "restore1", "restore0");
     }
 
     @ParameterizedTest
