@@ -25,7 +25,7 @@ export type Member<Table, Uri, Key> = Get<
   Key
 >;
 
-export type FirstResult<Table, Uri, Args = Member<Table, Uri, 'result_args'>> = Args extends [] ? void : (Args & unknown[])[0];
+export type FirstResult<Table, Uri, Args = Member<Table, Uri, 'result_args'>> = Args extends never[] ? void : (Args & unknown[])[0];
 
 /** The parameters after the URI. Arguments are optional if their contract allows them to be empty. */
 export type Request<Table, Uri, Options, Args = Member<Table, Uri, 'args'>, Kwargs = Member<Table, Uri, 'kwargs'>> =

@@ -6,6 +6,7 @@ interface Contracts {
     add: { args: [number, number]; kwargs: {}; result_args: [number]; result_kwargs: { exact?: boolean } };
     'item.*.save': { args: unknown[]; kwargs: { title: string }; result_args: unknown[]; result_kwargs: {} };
     reset: { args: []; kwargs: {}; result_args: []; result_kwargs: {} };
+    clear: { args: never[]; kwargs: {}; result_args: never[]; result_kwargs: {} };
   };
   topics: {
     'user.*.saved': { args: unknown[]; kwargs: { id: number; title: string } };
@@ -22,6 +23,7 @@ client.register('add', ({ args: [a, b] }) => a + b);
 client.register('add', async () => new Result([1], { exact: true }));
 client.register('item..save', async ({ kwargs }) => { kwargs.title satisfies string; }, { match: 'wildcard' });
 client.register('reset', async () => {});
+client.register('clear', () => {});
 client.publish(client.userUri('user.{authid}.deleted'), [], { id: 1 });
 client.subscribe('log.a.b', ({ args }) => args[0] satisfies string);
 client.subscribe('user..saved', ({ kwargs }) => kwargs.title satisfies string, { match: 'wildcard' });
