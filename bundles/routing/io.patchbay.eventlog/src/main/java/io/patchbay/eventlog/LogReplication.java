@@ -67,6 +67,17 @@ final class LogReplication {
         List<Copy> confirmed = List.of();
         List<Hole> unconfirmed = List.of();
         List<Hole> holes = List.of();
+        long holesListedAtNanos;
+
+        /** Requests that are not urgent list the holes only once per comparison interval. */
+        void updateHoles(Fetch fetch, long now) {
+            if (fetch.isUrgent()
+                    || !fetch.holes().isEmpty()
+                    || now - holesListedAtNanos >= 2 * LogFetcher.COMPARE_INTERVAL_NANOS) {
+                holes = fetch.holes();
+                holesListedAtNanos = now;
+            }
+        }
 
         boolean has(Batch batch) {
             return has(batch.stream, batch.end)
@@ -201,12 +212,12 @@ final class LogReplication {
         }
         state.confirmed = fetch.copies();
         state.unconfirmed = fetch.unconfirmed();
-        state.holes = fetch.holes();
         long now = context.loop().nanoTime();
         if (state.fetchId != fetch.id()) {
             state.fetchId = fetch.id();
             state.fetchedAtNanos = now;
             state.needsWindow = false;
+            state.updateHoles(fetch, now);
         }
         boolean isDue =
                 now - state.fetchedAtNanos

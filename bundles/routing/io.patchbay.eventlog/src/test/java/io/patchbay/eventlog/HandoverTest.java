@@ -51,6 +51,27 @@ class HandoverTest {
     }
 
     @Test
+    void waitsWhileAnotherCopyHasHoleThatOnlyThisNodeCovers() {
+        var rule = SimulatedCluster.prefixRule(2, 64 << 20);
+        try (var cluster = new SimulatedCluster(directory, 2, rule)) {
+            var leaving = cluster.nodes.getFirst();
+            var tooLargeToCopy = leaving.publish(1, new byte[15 << 20]);
+            cluster.advance(Duration.ofSeconds(10));
+            assertThat(tooLargeToCopy).isCompleted();
+            for (int second = 0; second < 30; second++) {
+                assertThat(handOver(cluster)).isNotEmpty();
+            }
+
+            for (int publication = 2; publication <= 4; publication++) {
+                var evicting = cluster.nodes.getLast().publish(publication, new byte[1]);
+                cluster.advance(Duration.ofSeconds(10));
+                assertThat(evicting).isCompleted();
+            }
+            assertThat(handOver(cluster)).isEmpty();
+        }
+    }
+
+    @Test
     void waitsForDetachedLog() {
         try (var cluster = new SimulatedCluster(directory, 2, 100, true)) {
             var stored = cluster.nodes.getFirst().publish(1, new byte[1]);
