@@ -391,6 +391,22 @@ class RouterTest {
         assertThat(router.context().isHandingOver()).isFalse();
     }
 
+    @Test
+    void publishesTestamentsDuringHandover() {
+        TestClient subscriber = hello(TestClient.ALL_ROLES);
+        subscriber.next(Message.Welcome.class);
+        subscriber.subscribe("com.example.gone");
+        TestClient client = hello(TestClient.ALL_ROLES);
+        client.next(Message.Welcome.class);
+        client.call("wamp.session.add_testament", "com.example.gone", List.of(), Map.of());
+        client.next(Message.Result.class);
+
+        router.context().setHandingOver(true);
+        client.disconnect();
+
+        subscriber.next(Message.Event.class);
+    }
+
     private List<String> handOver(DataHolder.Kind kind) {
         loop.runUntilIdle();
         return router.newDataHolders().stream()

@@ -354,7 +354,16 @@ public final class Broker {
         state.session().releaseAll(state.subscriptions(), this::remove);
     }
 
+    /** Publishes even while this node is leaving, because no other node would. */
+    public void publishTestament(RouterSession session, Publish testament) {
+        publish(session, testament, false);
+    }
+
     public void publish(RouterSession session, Publish received) {
+        publish(session, received, session.context().isHandingOver());
+    }
+
+    private void publish(RouterSession session, Publish received, boolean isHandingOver) {
         boolean isSilent = !PublishOptions.isAcknowledged(received.options());
         var validator =
                 new RequestValidator(
@@ -364,8 +373,7 @@ public final class Broker {
             return;
         }
         // The router's own events are rare, and have no publisher that could use another node.
-        if (session.context().isHandingOver()
-                && !(isSilent && received.topic().toString().startsWith("bondy."))) {
+        if (isHandingOver && !(isSilent && received.topic().toString().startsWith("bondy."))) {
             validator.reject(WampError.UNAVAILABLE, "this node is leaving the cluster");
             return;
         }

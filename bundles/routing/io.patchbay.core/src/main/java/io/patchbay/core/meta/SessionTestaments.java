@@ -131,7 +131,7 @@ final class SessionTestaments {
                             MatchPolicy.EXACT,
                             message.options(),
                             () -> {
-                                broker.publish(session, message);
+                                broker.publishTestament(session, message);
                                 published.complete(true);
                             });
             if (!published.isDone()) {
