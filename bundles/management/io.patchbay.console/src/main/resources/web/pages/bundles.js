@@ -14,11 +14,13 @@ const DEPLOYMENT_HINT = 'This needs "api.enabled" in io.patchbay.deployer.cfg an
 
 const isDeployed = (bundle) => bundle.source?.startsWith('deploy/');
 const isInstalled = (bundle) => ['active', 'waiting', 'failed'].includes(bundle.state);
+const isProblem = (bundle) => !['active', 'superseded'].includes(bundle.state);
+const nodeBadges = ({ nodes }) => html`<span class="node-badges">${badges(nodes)}</span>`;
 
 /** Sorts problems first, then the jars in deploy/, and the platform last. */
 function byRelevance(a, b) {
-  const rank = (bundle) => [bundle.state !== 'active', isDeployed(bundle), bundle.source !== 'platform', true].indexOf(true);
-  return rank(a) - rank(b) || a.name.localeCompare(b.name);
+  const rank = (bundle) => [isProblem(bundle), isDeployed(bundle), bundle.source !== 'platform', true].indexOf(true);
+  return rank(a) - rank(b) || a.name.localeCompare(b.name) || isInstalled(b) - isInstalled(a);
 }
 
 function failureReason({ reason, components = [] }) {
@@ -112,7 +114,7 @@ const BUNDLES = {
     { title: 'Version', cell: (bundle) => mono(bundle.version ?? '–') },
     { title: 'State', cell: (bundle) =>
       wrapped(withNote(status(bundle.state, LEVELS[bundle.state] ?? 'secondary'), failureReason(bundle))) },
-    { title: 'Nodes', cell: (bundle) => badges(bundle.nodes) },
+    { title: 'Nodes', cell: nodeBadges },
     { title: 'Provides', cell: (bundle) => badges(bundle.provides) },
   ],
   empty: emptyState('box-seam', 'No bundles'),
@@ -171,7 +173,7 @@ const FEATURES = {
   columns: [
     { title: 'Feature', cell: (feature) => withNote(html`<strong>${feature.name}</strong>`, feature.description) },
     { title: 'State', cell: featureState },
-    { title: 'Nodes', cell: (feature) => badges(feature.nodes) },
+    { title: 'Nodes', cell: nodeBadges },
     { title: 'Requires', cell: (feature) => badges(feature.requires) },
   ],
   actions(feature) {
