@@ -35,8 +35,8 @@ final class RouterContext implements RouterHost {
             Comparator.comparing(serializer -> -PREFERRED_SERIALIZERS.indexOf(serializer.name()));
 
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
-    private final AuthorizerRegistry authorizers = new AuthorizerRegistry(this::isDraining);
-    private final InterceptorRegistry interceptors = new InterceptorRegistry(this::isDraining);
+    private final AuthorizerRegistry authorizers = new AuthorizerRegistry(this::isStopping);
+    private final InterceptorRegistry interceptors = new InterceptorRegistry(this::isStopping);
     private final LoopRegistry loops = new LoopRegistry();
     private final RouterCounters counters = new RouterCounters();
 
@@ -55,6 +55,11 @@ final class RouterContext implements RouterHost {
     void setSettings(CoreSettings newSettings) {
         settings = newSettings;
         channelLimits = newSettings.limits().withOutboundBytes(newSettings.peerOutboundBytes());
+    }
+
+    /** A decommissioned node stops without draining, because its sessions have ended. */
+    private boolean isStopping() {
+        return isDraining() || isHandingOver();
     }
 
     void startDraining() {

@@ -4,7 +4,8 @@ package io.patchbay.bridge.failover;
  * Identifies a queue within the cluster.
  *
  * @param node the name of the node on which the events were published
- * @param name the name of the mapping, with a suffix for its dead letters
+ * @param name the ID of the mapping's data, such as {@code orders@7bf439fe}, with a suffix for its
+ *     dead letters
  * @param journalId the journal ID, which changes when the node loses its data
  */
 record QueueId(String node, String name, long journalId) {
@@ -35,6 +36,6 @@ record QueueId(String node, String name, long journalId) {
         return (isDeadLetters() ? "the dead letters of " : "the queue of ")
                 + node
                 + " for mapping "
-                + mapping();
+                + mapping().split("@", 2)[0];
     }
 }

@@ -178,7 +178,7 @@ final class ScatterGather {
             return;
         }
         if (response instanceof Message.Result result) {
-            addResult(node, result.payload());
+            addResult(result.payload());
             if (strategy == MergeStrategy.ANY) {
                 pendingNodes.clear();
                 unreachableNodes.clear();
@@ -194,7 +194,7 @@ final class ScatterGather {
         }
     }
 
-    private void addResult(String node, Payload result) {
+    private void addResult(Payload result) {
         try {
             if (strategy == null) {
                 lists.add((List<?>) result.decode(budget).args().get(0));

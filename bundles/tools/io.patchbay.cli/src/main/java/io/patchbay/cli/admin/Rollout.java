@@ -171,7 +171,7 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
         return failures.isEmpty()
                 ? "All changes were undone."
                 : String.join("\n", failures)
-                        + "\nThe nodes may differ; see 'patchbay bundle diff'.";
+                        + "\nThe nodes may differ; see 'patchbay bundle list'.";
     }
 
     private void restore(Checkpoint step) throws IOException {
