@@ -512,6 +512,9 @@ class DeploymentIT {
                 (Object) jar("3", "throw-in-start"));
         assertThat(runningVersions()).containsExactly("2.0.0");
 
+        admin.result("bondy.bundle.rollback", name);
+        assertThat(states()).containsExactlyInAnyOrder("2.0.0 active", "1.0.0 superseded");
+
         router.undeploy(name + "-1.0.0");
         eventually().until(() -> !states().contains("1.0.0 superseded"));
         admin.result("bondy.bundle.rollback", name);

@@ -393,7 +393,12 @@ record DeployerProcedures(Deployer deployer, BooleanSupplier isApiEnabled)
                 deployer.edit(
                         (repository, features) -> {
                             beforeChange(call, repository, name);
-                            return deployer.rollBack(name);
+                            // A rollout has chosen one target for all nodes.
+                            Optional<BundleJar> kept =
+                                    isRollout(call)
+                                            ? Optional.empty()
+                                            : repository.discardRejectedUpdates(name);
+                            return kept.isPresent() ? kept : deployer.rollBack(name);
                         });
         String missing = "bundle " + name + " has no previous version";
         return deploy(call, previous.orElseThrow(() -> exception(INVALID_VALUE, missing)));

@@ -481,6 +481,30 @@ public final class BundleRepository {
         return Optional.of(restored);
     }
 
+    /**
+     * Deletes the rejected updates of a bundle, and restores the files that they have overwritten.
+     *
+     * @return the version that runs instead, or empty if there is none or no update was rejected
+     */
+    public Optional<BundleJar> discardRejectedUpdates(String name) throws IOException {
+        BundleJar working = selected().get(name);
+        if (working == null) {
+            return Optional.empty();
+        }
+        List<BundleJar> updates =
+                snapshot(name).rejected().stream()
+                        .filter(jar -> jar.version().compareTo(working.version()) >= 0)
+                        .toList();
+        for (BundleJar jar : updates) {
+            if (jar.file().equals(working.file())) {
+                copy(working.path(), deploy.resolve(jar.file()));
+            } else {
+                Files.deleteIfExists(deploy.resolve(jar.file()));
+            }
+        }
+        return updates.isEmpty() ? Optional.empty() : Optional.of(working);
+    }
+
     /** Returns the jar that {@link #rollBack} would restore. */
     public Optional<BundleJar> rollbackTarget(String name) {
         List<BundleJar> jars = jarsOf(name);

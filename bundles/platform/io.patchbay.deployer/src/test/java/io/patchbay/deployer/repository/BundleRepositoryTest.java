@@ -245,6 +245,22 @@ class BundleRepositoryTest {
         assertThat(BundleRepository.list(base.resolve("data/bundles"))).hasSize(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a.jar", "b.jar"})
+    void discardsRejectedUpdateAndKeepsWorkingVersion(String file) throws Exception {
+        deploy("a.jar", jar("2"));
+        start();
+        deploy(file, jar("3"));
+        repository.quarantine(selected(), "broken");
+
+        assertThat(repository.discardRejectedUpdates(NAME)).isPresent();
+        scan();
+
+        assertThat(deployedFiles()).containsExactly("a.jar");
+        assertThat(repository.jars()).singleElement().matches(running::hasContentOf);
+        assertThat(repository.discardRejectedUpdates(NAME)).isEmpty();
+    }
+
     @Test
     void addsOnlyValidJarsAndRemovesAllJarsOfBundle() throws Exception {
         assertThatThrownBy(() -> repository.add(GARBAGE, name -> {}))
