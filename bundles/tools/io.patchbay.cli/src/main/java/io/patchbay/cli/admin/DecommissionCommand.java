@@ -66,7 +66,9 @@ final class DecommissionCommand {
             Object status = poll(call, isConnectedNode);
             String state = Values.text(status, "state");
             List<?> reasons = Values.array(Values.get(status, "reasons"));
-            if (state.equals("member")) {
+            if (state.isEmpty()) {
+                throw CommandException.failure("node " + node + " did not report its state");
+            } else if (state.equals("member")) {
                 throw CommandException.failure(
                         "node "
                                 + node
@@ -93,7 +95,11 @@ final class DecommissionCommand {
             if (isConnectedNode || e.exitCode() == ExitCode.DENIED) {
                 throw e;
             }
-            return Map.of("reasons", List.of("disconnected; waiting for its removal or return"));
+            return Map.of(
+                    "state",
+                    "unreachable",
+                    "reasons",
+                    List.of("disconnected; waiting for its removal or return"));
         }
     }
 }
