@@ -80,7 +80,8 @@ final class Agent implements AutoCloseable {
         builder.environment().putAll(environment);
         try {
             var agent = new Agent(name, builder.start());
-            Thread.ofVirtual().name(name).start(agent::receive);
+            // A virtual thread would block its carrier while it reads from a pipe.
+            Thread.ofPlatform().daemon().name(name).start(agent::receive);
             return agent;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

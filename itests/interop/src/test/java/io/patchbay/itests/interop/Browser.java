@@ -55,7 +55,8 @@ final class Browser implements AutoCloseable {
                         .buildAsync(address(lines), new ResponseListener())
                         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .join();
-        Thread.ofVirtual().name("browser").start(() -> lines.lines().forEach(line -> {}));
+        // A virtual thread would block its carrier while it reads from a pipe.
+        Thread.ofPlatform().daemon().name("browser").start(() -> lines.lines().forEach(line -> {}));
         ObjectNode created = JSON.createObjectNode().put("url", "about:blank");
         String target = send("Target.createTarget", created, "").path("targetId").asText();
         tabs.add(target);
