@@ -476,8 +476,17 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             if (outbox instanceof DurableOutbox
                     && limits.overflowPolicy() == OverflowPolicy.DROP_OLDEST) {
                 // One event must not displace all that a takeover has added beyond the limit.
-                maxBytes = Math.max(maxBytes, outbox.bytes());
+                // The lock excludes a concurrent takeover; this policy never waits.
+                synchronized (this) {
+                    return ensureCapacity(batch, Math.max(maxBytes, outbox.bytes()));
+                }
             }
+            return ensureCapacity(batch, maxBytes);
+        }
+
+        private boolean ensureCapacity(Batch batch, long limitBytes)
+                throws IOException, InterruptedException {
+            long maxBytes = limitBytes;
             while (outbox.bytes() + batch.bytes > maxBytes && outbox.size() > 0) {
                 boolean isExpired = limits.policy().isExpired(outbox.oldestTimestamp());
                 int expired = isExpired ? outbox.dropOldest(1) : 0;
