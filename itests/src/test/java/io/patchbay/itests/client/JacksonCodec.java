@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.TSFBuilder;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,7 +24,11 @@ import java.util.Map;
 /** JSON and CBOR with Jackson's streaming API. */
 final class JacksonCodec implements Codec {
     static final Codec JSON = new JacksonCodec(JsonFactory.builder());
-    static final Codec CBOR = new JacksonCodec(CBORFactory.builder());
+
+    /** Lenient, because fuzzed keys can contain unpaired surrogates. */
+    static final Codec CBOR =
+            new JacksonCodec(
+                    CBORFactory.builder().enable(CBORGenerator.Feature.LENIENT_UTF_ENCODING));
 
     private final JsonFactory factory;
 
