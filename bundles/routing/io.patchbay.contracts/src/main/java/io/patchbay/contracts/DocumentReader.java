@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Parses one interface document, in Bondy's format with some additions. Not thread-safe. */
 final class DocumentReader {
@@ -78,11 +79,23 @@ final class DocumentReader {
     }
 
     /**
+     * @param loaded the documents that share the limit on validated schemas, unless replaced
      * @throws ConfigException if the document is invalid
      */
     static InterfaceDocument read(
-            Map<String, Object> json, Origin origin, SchemaCompiler compiler) {
-        return new DocumentReader(compiler, origin, json).read();
+            Map<String, Object> json,
+            Origin origin,
+            SchemaCompiler compiler,
+            List<InterfaceDocument> loaded) {
+        var reader = new DocumentReader(compiler, origin, json);
+        loaded.stream()
+                .filter(document -> !document.id().equals(reader.id))
+                .flatMap(document -> document.entries().stream())
+                .filter(entry -> entry.validation() != Validation.OFF)
+                .flatMap(
+                        entry -> Stream.of(entry.contract().arguments(), entry.contract().result()))
+                .forEach(reader::charge);
+        return reader.read();
     }
 
     private InterfaceDocument read() {
@@ -232,8 +245,11 @@ final class DocumentReader {
             return null;
         }
         if (origin == Origin.OPERATOR) {
-            charge(item, Schemas.args(payload));
-            charge(item, Schemas.kwargs(payload));
+            charge(payload);
+            if (validatedBytes > DecodeBudget.DEFAULT_LIMIT_BYTES) {
+                throw item.error(
+                        "makes the validated schemas of all documents too large for the heap; validate fewer entries, or let them refer to fewer definitions");
+            }
         }
         return new PayloadValidator(
                 compile(item.get(prefix + "args_schema"), Schemas.args(payload)),
@@ -241,13 +257,11 @@ final class DocumentReader {
     }
 
     /** Each schema is compiled with its own copy of the shared definitions that it reaches. */
-    private void charge(ConfigReader item, Map<String, Object> schema) {
-        if (validated.add(schema)) {
-            validatedBytes += DecodeBudget.sizeOf(schema);
-        }
-        if (validatedBytes > DecodeBudget.DEFAULT_LIMIT_BYTES) {
-            throw item.error(
-                    "makes the validated schemas too large for the heap; validate fewer entries, or let them refer to fewer definitions");
+    private void charge(PayloadSchema payload) {
+        for (Map<String, Object> schema : List.of(Schemas.args(payload), Schemas.kwargs(payload))) {
+            if (validated.add(schema)) {
+                validatedBytes += DecodeBudget.sizeOf(schema);
+            }
         }
     }
 

@@ -167,7 +167,9 @@ final class StoredCatalog implements AutoCloseable {
 
     private InterfaceDocument parse(Map<String, Object> json) {
         try {
-            return DocumentReader.read(json, Origin.OPERATOR, compiler);
+            List<InterfaceDocument> loaded =
+                    realms.values().stream().flatMap(realm -> realm.documents().stream()).toList();
+            return DocumentReader.read(json, Origin.OPERATOR, compiler, loaded);
         } catch (ConfigException e) {
             throw ManagementError.exception(
                     e.isMissing()
@@ -259,7 +261,7 @@ final class StoredCatalog implements AutoCloseable {
             return previous;
         }
         try {
-            return DocumentReader.read(json, Origin.STORE, compiler);
+            return DocumentReader.read(json, Origin.STORE, compiler, List.of());
         } catch (RuntimeException | StackOverflowError e) {
             LOG.error(
                     "Failed to load stored interface document {} of realm {}: {}; this node rejects the calls and publications of the realm until it is replaced or deleted",

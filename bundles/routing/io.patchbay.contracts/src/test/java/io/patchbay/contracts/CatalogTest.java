@@ -147,17 +147,36 @@ class CatalogTest {
 
     @Test
     void rejectsDocumentWhoseSchemasMultiplyTheirDefinitionsBeyondTheHeap() {
-        int bytes = 1 << 20;
-        String entry =
-                "{'kind': 'topic', 'uri': 't%1$d', 'args_schema': {'$ref': '#/$defs/Large', 'maxItems': %1$d}}";
-        String entries =
-                LongStream.rangeClosed(0, DecodeBudget.DEFAULT_LIMIT_BYTES / bytes)
-                        .mapToObj(entry::formatted)
-                        .collect(Collectors.joining(","));
-        var large = new HashMap<>(document("api", "report", entries));
-        large.put("$defs", Map.of("Large", Map.of("description", "x".repeat(bytes))));
+        assertThatThrownBy(() -> node.load(largeDocument("api", 1.1)))
+                .hasMessageContaining("too large for the heap");
+    }
 
-        assertThatThrownBy(() -> node.load(large)).hasMessageContaining("too large for the heap");
+    @Test
+    void limitsTheSchemasOfAllDocumentsTogether() {
+        node.load(largeDocument("first", 0.6));
+
+        assertThatThrownBy(() -> node.load(largeDocument("second", 0.6)))
+                .hasMessageContaining("too large for the heap");
+
+        Map<String, Object> replacement = largeDocument("second", 0.6);
+        replacement.put("id", "first");
+        node.load(replacement);
+    }
+
+    /** Returns a document whose validated schemas take the given fraction of the limit. */
+    private static Map<String, Object> largeDocument(String id, double fraction) {
+        var definitions = Map.of("Large", Map.of("description", id + "x".repeat(1 << 20)));
+        double count =
+                fraction * DecodeBudget.DEFAULT_LIMIT_BYTES / DecodeBudget.sizeOf(definitions);
+        String entry =
+                "{'kind': 'topic', 'uri': '%1$s%2$d', 'args_schema': {'$ref': '#/$defs/Large', 'maxItems': %2$d}}";
+        String entries =
+                LongStream.range(0, (long) count)
+                        .mapToObj(i -> entry.formatted(id, i))
+                        .collect(Collectors.joining(","));
+        var large = new HashMap<>(document(id, "report", entries));
+        large.put("$defs", definitions);
+        return large;
     }
 
     @Test
