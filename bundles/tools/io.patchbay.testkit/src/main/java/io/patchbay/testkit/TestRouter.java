@@ -332,7 +332,7 @@ public class TestRouter
     }
 
     /**
-     * Checks the lines of {@code bundle list}: name, version, state, source and reason.
+     * Checks the lines of {@code bundle list}: name, version, state, source, node and reason.
      *
      * @throws AssertionError if a plug-in will not start
      */
@@ -351,7 +351,8 @@ public class TestRouter
                 case "active", "waiting" -> {}
                 case "deploying" -> haveStarted = false;
                 default ->
-                        throw failure("Plug-in %s is %s: %s".formatted(plugin, state, row.get(4)));
+                        throw failure(
+                                "Plug-in %s is %s: %s".formatted(plugin, state, row.getLast()));
             }
         }
         return haveStarted;
