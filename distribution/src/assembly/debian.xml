@@ -15,6 +15,7 @@
         <exclude>data/**</exclude>
         <exclude>deploy/**</exclude>
         <exclude>docs/**</exclude>
+        <exclude>lib/native/**/Linux-Musl/**</exclude>
         <exclude>licenses/**</exclude>
         <exclude>log/**</exclude>
         <exclude>*.*</exclude>
