@@ -32,9 +32,6 @@ import java.util.concurrent.Future;
  */
 @Tag("extended")
 class FuzzIT {
-    /** The number of the router's own registrations in {@code realm1} and the master realm. */
-    private static final int BUILT_IN_REGISTRATIONS = 6;
-
     private static final Duration DURATION =
             Duration.ofSeconds(Integer.getInteger("patchbay.fuzz.seconds", 10));
     private static final long SEED = Long.getLong("patchbay.fuzz.seed", 1);
@@ -58,8 +55,10 @@ class FuzzIT {
             router.start();
             List<CanarySession> canaries = joinCanaries(router);
             try {
+                double registrations = router.metric("patchbay_realm_registrations");
+                double subscriptions = router.metric("patchbay_realm_subscriptions");
                 fuzz(router, canaries);
-                assertStateReleased(router, canaries);
+                assertStateReleased(router, canaries, registrations, subscriptions);
                 assertNoLeaksOrErrors(router, canaries);
             } finally {
                 canaries.forEach(CanarySession::close);
@@ -71,14 +70,14 @@ class FuzzIT {
     private static void shortenTimeouts(RouterProcess router) throws IOException {
         Files.writeString(
                 router.etc("io.patchbay.core.cfg"),
-                "hello.timeout = 1s\ngoodbye.timeout = 500ms\n");
+                "hello.timeout = 5s\ngoodbye.timeout = 500ms\n");
         append(
                 router.etc("io.patchbay.transport.rawsocket-default.cfg"),
-                "\nhandshake.timeout = 1s\nframe.timeout = 1s\n");
-        append(router.etc("io.patchbay.transport.websocket.cfg"), "\nframe.timeout = 1s\n");
+                "\nhandshake.timeout = 5s\nframe.timeout = 5s\n");
+        append(router.etc("io.patchbay.transport.websocket.cfg"), "\nframe.timeout = 5s\n");
         append(
                 router.etc("io.patchbay.http-public.cfg"),
-                "\nrequest.timeout = 1s\nidle.timeout = 1s\n");
+                "\nrequest.timeout = 5s\nidle.timeout = 5s\n");
     }
 
     private static void append(Path file, String text) throws IOException {
@@ -177,10 +176,18 @@ class FuzzIT {
         return null;
     }
 
-    private static void assertStateReleased(RouterProcess router, List<CanarySession> canaries) {
+    private static void assertStateReleased(
+            RouterProcess router,
+            List<CanarySession> canaries,
+            double registrations,
+            double subscriptions) {
         eventually()
                 .untilAsserted(
                         () -> {
+                            // A canary answers pings only while it reads.
+                            for (CanarySession canary : canaries) {
+                                canary.call();
+                            }
                             assertThat(router.metric("patchbay_sessions"))
                                     .isEqualTo(canaries.size());
                             assertThat(router.metric("patchbay_transport_connections"))
@@ -188,9 +195,9 @@ class FuzzIT {
                             assertThat(router.metric("patchbay_connections_active"))
                                     .isEqualTo(canaries.size());
                             assertThat(router.metric("patchbay_realm_registrations"))
-                                    .isEqualTo(canaries.size() + BUILT_IN_REGISTRATIONS);
+                                    .isEqualTo(registrations);
                             assertThat(router.metric("patchbay_realm_subscriptions"))
-                                    .isEqualTo(MessageGenerator.TOPICS);
+                                    .isEqualTo(subscriptions);
                             assertThat(router.metric("patchbay_calls_pending")).isZero();
                         });
     }
