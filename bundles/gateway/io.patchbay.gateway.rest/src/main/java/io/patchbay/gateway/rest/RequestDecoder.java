@@ -79,13 +79,12 @@ record RequestDecoder(ApiOperation operation, HttpRequest http, BodyCodec bodyCo
     }
 
     private void validateBody(@Nullable Object body) {
-        Object isRequired = operation.source().get("body_required");
-        if (Boolean.TRUE.equals(isRequired) && http.body().length == 0 && !operation.isStreamed()) {
+        Optional<Boolean> isRequired = operation.isBodyRequired();
+        if (isRequired.orElse(false) && http.body().length == 0 && !operation.isStreamed()) {
             throw invalidData(400, "the request body is missing");
         }
         boolean isBodyOmitted =
-                http.body().length == 0
-                        && (!operation.expectsBody() || Boolean.FALSE.equals(isRequired));
+                http.body().length == 0 && (!operation.expectsBody() || !isRequired.orElse(true));
         Optional<CompiledSchema> schema = operation.trafficPolicy().schema();
         if (schema.isPresent() && !isBodyOmitted) {
             List<JsonSchema.Violation> violations =

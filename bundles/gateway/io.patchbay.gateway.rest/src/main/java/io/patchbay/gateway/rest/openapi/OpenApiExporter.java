@@ -195,7 +195,7 @@ public final class OpenApiExporter {
                             .map(ContractTypes::request)
                             .orElseGet(() -> schema(id, operation.requestSchema()));
             var body = new LinkedHashMap<>(content(operation.requestPolicy().accepts(), schema));
-            if (Boolean.TRUE.equals(operation.source().get("body_required"))) {
+            if (operation.isBodyRequired().orElse(false)) {
                 body.put("required", true);
             }
             definition.put("requestBody", body);

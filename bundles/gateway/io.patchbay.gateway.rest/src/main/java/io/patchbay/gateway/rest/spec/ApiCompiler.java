@@ -234,6 +234,10 @@ public final class ApiCompiler {
         boolean readsOnlyTemplates = type instanceof WampCallAction || type instanceof StaticAction;
         NamedSchemas schemas = resource.version().schemas();
         List<Parameter> parameters = Parameter.listOf(node.get("parameters"), schemas);
+        Optional<Boolean> isBodyRequired =
+                node.has("body_required")
+                        ? Optional.of(node.get("body_required").asBoolean(false))
+                        : Optional.empty();
         var readPaths = new HashSet<>(innerScope.referencedPaths());
         for (Parameter parameter : parameters) {
             parameter.header().ifPresent(name -> readPaths.add("request.headers." + name));
@@ -268,6 +272,7 @@ public final class ApiCompiler {
                         .map(schemas::normalize)
                         .orElse(Map.of()),
                 parameters,
+                isBodyRequired,
                 node.asMap());
     }
 

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param isStreamed whether the request body can be streamed to the action
  * @param requestSchema the normalized schema of the body, or an empty map
  * @param parameters the declared parameters
+ * @param isBodyRequired the value of {@code body_required}, if it is set
  * @param source the source definition
  */
 public record ApiOperation(
@@ -39,6 +40,7 @@ public record ApiOperation(
         boolean isStreamed,
         Object requestSchema,
         List<Parameter> parameters,
+        Optional<Boolean> isBodyRequired,
         Map<String, Object> source) {
 
     /** Returns whether requests with this method normally have a body (RFC 9110 section 9.3). */

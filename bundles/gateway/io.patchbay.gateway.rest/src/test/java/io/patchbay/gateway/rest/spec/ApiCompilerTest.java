@@ -88,6 +88,12 @@ class ApiCompilerTest {
     }
 
     @Test
+    void rejectsBodyRequiredThatIsNotBoolean() {
+        assertThatThrownBy(() -> compileGet("\"body_required\": \"true\""))
+                .hasMessageContainingAll("body_required", "true or false");
+    }
+
+    @Test
     void methodSettingsOverridePathSettings() throws Exception {
         ApiOperation get =
                 compileGet(
