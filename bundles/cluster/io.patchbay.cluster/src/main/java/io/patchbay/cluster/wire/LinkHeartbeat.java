@@ -76,7 +76,8 @@ final class LinkHeartbeat {
             connection.abortAfterTimeout();
             return;
         }
-        if (++silentTicks > TICKS_PER_INTERVAL * (expectsReply ? 1L : idleFactor.getAsInt())) {
+        long intervalsBeforePing = expectsReply ? 1 : idleFactor.getAsInt();
+        if (++silentTicks > TICKS_PER_INTERVAL * intervalsBeforePing) {
             ping();
         }
         start();

@@ -65,7 +65,8 @@ final class ResponsePartQueue {
         largest = Math.max(largest, part.length);
         long waiting = (long) body.waitingBytes() + part.length;
         boolean lagging = pause != null && pause.isDone();
-        if (waiting - largest - limitBytes > (lagging ? MAX_BACKLOG_BYTES : MAX_BURST_BYTES)) {
+        int maxExcess = lagging ? MAX_BACKLOG_BYTES : MAX_BURST_BYTES;
+        if (waiting - largest - limitBytes > maxExcess) {
             return false;
         }
         // The listener charges a backlog of up to the limit to the request.
