@@ -1,6 +1,7 @@
 package io.patchbay.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.access.Authorizer;
@@ -405,6 +406,21 @@ class RouterTest {
         client.disconnect();
 
         subscriber.next(Message.Event.class);
+    }
+
+    @Test
+    void acceptsOnlyManagementEventsDuringHandover() {
+        var identity = new Identity("management", Identity.TRUSTED, "local", "test", Dict.EMPTY);
+        LocalSession session =
+                router.newLocalSessions().open(Uri.of(RouterKit.REALM), identity).orElseThrow();
+        router.context().setHandingOver(true);
+
+        var management = session.publish(Uri.of("bondy.user.added"), Dict.EMPTY, Payload.EMPTY);
+        var other = session.publish(Uri.of("com.example.a"), Dict.EMPTY, Payload.EMPTY);
+
+        assertThat(management.toCompletableFuture().join()).isPositive();
+        assertThatThrownBy(other.toCompletableFuture()::join)
+                .hasMessageContaining("wamp.error.unavailable");
     }
 
     private List<String> handOver(DataHolder.Kind kind) {

@@ -373,7 +373,7 @@ public final class Broker {
             return;
         }
         // The router's own events are rare, and have no publisher that could use another node.
-        if (isHandingOver && !(isSilent && received.topic().toString().startsWith("bondy."))) {
+        if (isHandingOver && !received.topic().toString().startsWith("bondy.")) {
             validator.reject(WampError.UNAVAILABLE, "this node is leaving the cluster");
             return;
         }
