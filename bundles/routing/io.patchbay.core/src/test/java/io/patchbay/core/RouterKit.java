@@ -1,6 +1,7 @@
 package io.patchbay.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
@@ -156,6 +157,11 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     /** Sets the number of nodes for fixtures created afterwards. */
     static void setClusterSize(int clusterSize) {
         RouterKit.clusterSize = clusterSize;
+    }
+
+    /** Skips the current test when a subclass repeats it {@link AcrossNodes}. */
+    public static void assumeSingleNode(String reason) {
+        assumeTrue(clusterSize == 1, reason);
     }
 
     public RouterKit() {

@@ -233,6 +233,7 @@ class BrokerTest {
 
     @Test
     void encodesEventOncePerFormat() {
+        RouterKit.assumeSingleNode("each node encodes the event for its own subscribers");
         var json = new CountingSerializer(RouterKit.JSON);
         var msgPack = new CountingSerializer(RouterKit.MSGPACK);
         List<TestClient> subscribers =

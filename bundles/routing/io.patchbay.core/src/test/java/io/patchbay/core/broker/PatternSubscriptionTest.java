@@ -173,6 +173,7 @@ class PatternSubscriptionTest {
 
     @Test
     void encodesEventOncePerSubscriptionAndFormat() {
+        RouterKit.assumeSingleNode("each node encodes the event for its own subscribers");
         var msgPack = new CountingSerializer(RouterKit.MSGPACK);
         List<TestClient> subscribers =
                 IntStream.range(0, 9).mapToObj(i -> kit.join(i % 3, msgPack)).toList();

@@ -221,6 +221,7 @@ class RetentionTest {
 
     @Test
     void replaysInBatchesWithoutBlockingOtherSessions() {
+        RouterKit.assumeSingleNode("the publisher's node may not have received the new route yet");
         for (int i = 0; i < 5000; i++) {
             retain("com.example.n" + i, i);
         }

@@ -217,6 +217,7 @@ class TestamentTest {
 
     @Test
     void publishesTheLargestNumberOfTestaments() {
+        RouterKit.assumeSingleNode("each addition would replicate all earlier ones");
         TestClient leaving = kit.join();
         TestClient receiver = kit.join();
         receiver.subscribe("t");
