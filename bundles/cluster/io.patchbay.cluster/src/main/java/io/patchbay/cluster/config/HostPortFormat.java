@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.List;
 
 /** Parses and formats {@code host:port} addresses. IPv6 hosts may be enclosed in brackets. */
@@ -58,11 +57,6 @@ public final class HostPortFormat {
 
     /** Resolves the host, which may block. Returns an unresolved address if the host is unknown. */
     public static InetSocketAddress resolve(String address) {
-        String host = host(address);
-        try {
-            return new InetSocketAddress(InetAddress.getByName(host), port(address));
-        } catch (UnknownHostException e) {
-            return InetSocketAddress.createUnresolved(host, port(address));
-        }
+        return new InetSocketAddress(host(address), port(address));
     }
 }
