@@ -105,7 +105,7 @@ final class MemoryRouter implements SessionContext {
                             (realm, username) -> {},
                             LoginService.ThrottleSettings.DEFAULT,
                             System::nanoTime);
-            new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor))
+            new RealmFileWatcher(file, false, repository, new RealmPasswordHasher(hashExecutor))
                     .reloadIfChanged();
             var directory =
                     new StoredRealmDirectory(

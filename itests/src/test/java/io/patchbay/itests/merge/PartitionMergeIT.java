@@ -332,7 +332,7 @@ class PartitionMergeIT {
         issueTicket(b);
         heal();
 
-        assertThat(b.users.list(REALM, "", 10)).isEmpty();
+        assertThat(b.users.list(REALM, "", 10, user -> true)).isEmpty();
         assertThat(b.grants.list(REALM)).isEmpty();
         assertThat(b.realms.isSecured(REALM)).isTrue();
         assertThat(b.directory.find(REALM).orElseThrow()).isNotSameAs(oldRealm);
@@ -373,7 +373,7 @@ class PartitionMergeIT {
         a.await(a.users.disable(REALM, "member"));
         a.await(a.groups.add(REALM, Map.of("name", "ops")));
 
-        assertThat(a.users.list(REALM, "", 10))
+        assertThat(a.users.list(REALM, "", 10, user -> true))
                 .hasSize(2)
                 .allMatch(user -> List.of().equals(user.get("groups")));
         assertThat(a.groups.get(REALM, "dev")).containsEntry("groups", List.of());
@@ -414,7 +414,7 @@ class PartitionMergeIT {
         heal();
         removeOrphans();
 
-        assertThat(a.users.list(REALM, "", 10))
+        assertThat(a.users.list(REALM, "", 10, user -> true))
                 .hasSize(3)
                 .allMatch(user -> List.of("ops").equals(user.get("groups")));
         assertThat(a.grants.list(REALM)).hasSize(2);
@@ -576,7 +576,7 @@ class PartitionMergeIT {
         }
         heal();
 
-        assertThat(a.users.list(REALM, "", 100)).hasSize(31);
+        assertThat(a.users.list(REALM, "", 100, user -> true)).hasSize(31);
     }
 
     @Test

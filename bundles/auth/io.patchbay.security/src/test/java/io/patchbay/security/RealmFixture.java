@@ -71,7 +71,7 @@ public final class RealmFixture {
             throw new UncheckedIOException(e);
         }
         file.toFile().deleteOnExit();
-        watcher = new RealmFileWatcher(file, repository, hasher);
+        watcher = new RealmFileWatcher(file, false, repository, hasher);
         editRealms(json);
     }
 

@@ -188,7 +188,7 @@ class ExpressionCompilerTest {
                         InvalidExpressionException.class,
                         e -> {
                             assertThat(e.pointer()).isEqualTo("/paths/a~1b/1");
-                            assertThat(e.expression()).isEqualTo(expression);
+                            assertThat(e).hasMessageContaining("'" + expression + "'");
                         })
                 .hasMessageContaining(expectedMessage.replace("~", "|>"));
     }

@@ -37,7 +37,6 @@ public final class JournalReader implements AutoCloseable {
 
     private int limit;
     private long position;
-    private long corruptBytes;
     private boolean marksDamage = true;
 
     public JournalReader(Journal journal, long position) {
@@ -70,11 +69,6 @@ public final class JournalReader implements AutoCloseable {
     /** Skips forward to the given position. Never moves backwards. */
     public void seek(long target) {
         skipTo(Math.max(position, target));
-    }
-
-    /** Returns the number of bytes in the holes that were skipped. */
-    public long corruptBytes() {
-        return corruptBytes;
     }
 
     /** Returns the next record, or {@code null} at the current end. Marks and skips holes. */
@@ -120,13 +114,11 @@ public final class JournalReader implements AutoCloseable {
             if (!skipsCorruptBytes) {
                 return null;
             }
-            long from = position;
             if (hole != null && isInHole) {
                 skipTo(hole.end());
             } else {
                 skipDamage(hole == null ? end : Math.min(end, hole.start()));
             }
-            corruptBytes += Math.max(0, position - Math.max(from, journal.start()));
         }
     }
 

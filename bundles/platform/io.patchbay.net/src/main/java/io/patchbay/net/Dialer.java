@@ -27,21 +27,12 @@ public final class Dialer {
     }
 
     /**
-     * Connects to an address.
+     * Connects to an address, registering the channel with the given event loop.
      *
      * @param address a resolved address
      * @param initializer adds handlers on the channel's event loop before it connects
      * @param onFailure called on an event loop if the connection attempt fails
      */
-    public void dial(
-            InetSocketAddress address,
-            Duration timeout,
-            Consumer<Channel> initializer,
-            Consumer<Throwable> onFailure) {
-        dial(loops.next(), address, timeout, initializer, onFailure);
-    }
-
-    /** Connects to an address, registering the channel with the given event loop. */
     public void dial(
             NettyLoop loop,
             InetSocketAddress address,

@@ -228,7 +228,9 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
                                 DynamicAuthorizer.CacheSettings.DEFAULT,
                                 nanos::get));
         directory.watch(realms);
-        watcher = new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor));
+        watcher =
+                new RealmFileWatcher(
+                        file, false, repository, new RealmPasswordHasher(hashExecutor));
         handshakeService.add("anonymous", ScriptedAuth.accepting("anonymous"));
         realms(OPEN_REALM);
         for (int i = 0; i < otherNodes.size(); i++) {

@@ -94,7 +94,7 @@ class RouterTest {
                         LoginService.ThrottleSettings.DEFAULT,
                         System::nanoTime);
         var repository = new SecurityRepository(new MemoryStore());
-        new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor))
+        new RealmFileWatcher(file, false, repository, new RealmPasswordHasher(hashExecutor))
                 .reloadIfChanged();
         directory =
                 new StoredRealmDirectory(

@@ -41,12 +41,6 @@ public final class RealmFileWatcher implements AutoCloseable {
     private final SecurityRepository repository;
     private final BlockingPasswordHasher hasher;
 
-    /** Creates a watcher for a file that may be absent. */
-    public RealmFileWatcher(
-            Path file, SecurityRepository repository, BlockingPasswordHasher hasher) {
-        this(file, false, repository, hasher);
-    }
-
     /**
      * Creates a watcher.
      *

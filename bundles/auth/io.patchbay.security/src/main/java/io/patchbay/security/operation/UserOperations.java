@@ -404,15 +404,10 @@ public record UserOperations(
     }
 
     /**
-     * Returns a page of users in ascending name order.
+     * Returns a page of the users that satisfy the condition, in ascending name order.
      *
      * @param after the name after which the page starts; empty for the first page
      */
-    public List<Map<String, Object>> list(Uri realm, String after, int limit) {
-        return list(realm, after, limit, user -> true);
-    }
-
-    /** Returns a page of the users that satisfy the condition. */
     public List<Map<String, Object>> list(
             Uri realm, String after, int limit, Predicate<UserRecord> condition) {
         RecordView records = executor.records();

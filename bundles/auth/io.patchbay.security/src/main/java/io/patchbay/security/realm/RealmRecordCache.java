@@ -76,10 +76,6 @@ final class RealmRecordCache {
         return isEvicted ? 0 : bytes;
     }
 
-    boolean isEvicted() {
-        return isEvicted;
-    }
-
     /** Drops the decoded records, and from now on only tracks their sizes. */
     void evict() {
         isEvicted = true;

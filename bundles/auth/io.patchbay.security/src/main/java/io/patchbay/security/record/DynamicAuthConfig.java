@@ -30,8 +30,6 @@ public record DynamicAuthConfig(
         Map<Uri, Set<Uri>> sharedAuthenticators,
         @Nullable Uri authorizer,
         Map<String, Uri> roleAuthorizers) {
-    public static final DynamicAuthConfig NONE =
-            new DynamicAuthConfig(Map.of(), Map.of(), null, Map.of());
 
     private static final String AUTHENTICATORS = "dynamic_authenticators";
     private static final String SHARED_AUTHENTICATORS = "shared_authenticators";

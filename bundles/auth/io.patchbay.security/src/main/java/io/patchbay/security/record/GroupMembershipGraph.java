@@ -24,12 +24,8 @@ import java.util.function.Function;
  * @param groups the groups by name
  */
 public record GroupMembershipGraph(Map<String, GroupRecord> groups) {
-    /** Returns the given groups and their transitive parents, ignoring unknown groups. */
-    public Set<String> expand(Collection<String> names) {
-        return expand(names, groups::get);
-    }
 
-    /** Like {@link #expand(Collection)}, with a function that looks up the groups. */
+    /** Returns the given groups and their transitive parents, ignoring unknown groups. */
     public static Set<String> expand(
             Collection<String> names, Function<String, @Nullable GroupRecord> lookup) {
         var visited = new HashSet<String>();

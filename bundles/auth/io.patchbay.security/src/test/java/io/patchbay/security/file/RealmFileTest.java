@@ -239,7 +239,7 @@ class RealmFileTest {
         Files.writeString(file, "[{\"uri\": \"realm1\"}]");
         var watcher =
                 new RealmFileWatcher(
-                        file, repository, (username, password, realm, options) -> Map.of());
+                        file, false, repository, (username, password, realm, options) -> Map.of());
         watcher.reloadIfChanged();
         Files.writeString(file, json.replace('\'', '"'));
 
@@ -271,7 +271,7 @@ class RealmFileTest {
         Path file = Files.writeString(tempDir.resolve("realms.json"), "[,]");
         var watcher =
                 new RealmFileWatcher(
-                        file, repository, (username, password, realm, options) -> Map.of());
+                        file, false, repository, (username, password, realm, options) -> Map.of());
         watcher.reloadIfChanged();
         assertThat(watcher.unmetCondition().orElseThrow()).contains("realms.json");
 
@@ -284,7 +284,10 @@ class RealmFileTest {
         Path file = Files.writeString(tempDir.resolve("realms.json"), json.replace('\'', '"'));
         try (var watcher =
                 new RealmFileWatcher(
-                        file, repository, (username, password, realm, options) -> Map.of())) {
+                        file,
+                        false,
+                        repository,
+                        (username, password, realm, options) -> Map.of())) {
             watcher.reloadIfChanged();
             return watcher.unmetCondition();
         }
@@ -345,7 +348,7 @@ class RealmFileTest {
         Files.writeString(file, "[{\"uri\": \"realm1\"}]");
         var watcher =
                 new RealmFileWatcher(
-                        file, repository, (username, password, realm, options) -> Map.of());
+                        file, false, repository, (username, password, realm, options) -> Map.of());
         watcher.reloadIfChanged();
         Files.delete(file);
 
@@ -359,7 +362,7 @@ class RealmFileTest {
         Path file = tempDir.resolve("realms.json");
         var watcher =
                 new RealmFileWatcher(
-                        file, repository, (username, password, realm, options) -> Map.of());
+                        file, false, repository, (username, password, realm, options) -> Map.of());
         Files.writeString(file, "[{\"uri\": \"a\"}, {\"uri\": \"b\"}]");
         watcher.reloadIfChanged();
         List<String> events = new ArrayList<>();

@@ -240,7 +240,8 @@ class OperationExecutorTest {
                 .containsEntry("has_password", false)
                 .containsEntry("has_authorized_keys", false);
         assertThat(users.isEnabled(REALM, "anonymous")).isTrue();
-        assertThat(users.list(REALM, "", 100)).noneMatch(user -> user.containsValue("anonymous"));
+        assertThat(users.list(REALM, "", 100, user -> true))
+                .noneMatch(user -> user.containsValue("anonymous"));
         assertRejected(
                 () -> users.get(Uri.of("com.missing"), "anonymous"), "not_found", "com.missing");
         assertRejected(() -> join(users.disable(REALM, "anonymous")), "not_found", "anonymous");
@@ -461,7 +462,7 @@ class OperationExecutorTest {
 
         join(users.remove(REALM, "josef"));
 
-        assertThat(users.list(REALM, "", 1)).isEmpty();
+        assertThat(users.list(REALM, "", 1, user -> true)).isEmpty();
         assertThat(grants.list(REALM, "user/joe")).isEmpty();
         assertThat(sources.list(REALM)).isEmpty();
         assertThat(fixture.store().map(RecordId.ALIASES).size()).isZero();

@@ -312,7 +312,7 @@ class SessionPermissionsTest {
                         rules(),
                         Map.of(),
                         Map.of(),
-                        DynamicAuthConfig.NONE,
+                        new DynamicAuthConfig(Map.of(), Map.of(), null, Map.of()),
                         new RealmRecord.Keys(List.of(), List.of()));
         return RealmSnapshot.of(realm, groups, List.of(), GrantRecord.mergeByKey(grants));
     }

@@ -129,11 +129,6 @@ final class MetaCall {
         return id;
     }
 
-    /** Returns a required positional argument of any type. */
-    Object required(int index, String name) {
-        return cast(Object.class, name, get(index), "a value");
-    }
-
     private static <T> T cast(Class<T> type, String name, @Nullable Object value, String expected) {
         if (!type.isInstance(value)) {
             throw invalidArgument(name, value, expected);

@@ -114,12 +114,10 @@ public final class AdminClient {
         return send("GET", path, null);
     }
 
-    /** Calls a management procedure that has no path of its own, and returns its first result. */
-    @Nullable Object call(String procedure, Object... arguments) throws IOException {
-        return callOn(Optional.empty(), procedure, arguments);
-    }
-
-    /** Like {@link #call}, on the given node if there is one. */
+    /**
+     * Calls a management procedure that has no path of its own, on the given node if there is one,
+     * and returns its first result.
+     */
     @Nullable Object callOn(Optional<String> node, String procedure, Object... arguments)
             throws IOException {
         Map<String, String> keywords = node.map(name -> Map.of("node", name)).orElse(Map.of());

@@ -79,12 +79,7 @@ final class AdminRequest {
     private @Nullable Option upload;
 
     /** The state of one execution. */
-    record Call(
-            Invocation invocation,
-            Connection connection,
-            AdminClient client,
-            String path,
-            @Nullable Object body) {
+    record Call(Invocation invocation, AdminClient client, String path, @Nullable Object body) {
         /** Sends the declared body to the declared path, with the given method. */
         @Nullable Object send(String method) throws IOException {
             return client.send(method, path, body);
@@ -472,7 +467,7 @@ final class AdminRequest {
         }
         if (upload != null) {
             byte[] jar = invocation.terminal().read(invocation.get(upload));
-            return new Call(invocation, connection, client, target.toString(), jar);
+            return new Call(invocation, client, target.toString(), jar);
         }
         Map<String, @Nullable Object> body =
                 invocation.has(FILE) && !bodyEditors.isEmpty()
@@ -481,12 +476,7 @@ final class AdminRequest {
         for (BodyEditor editor : bodyEditors) {
             editor.edit(invocation, connection, body);
         }
-        return new Call(
-                invocation,
-                connection,
-                client,
-                target.toString(),
-                bodyEditors.isEmpty() ? null : body);
+        return new Call(invocation, client, target.toString(), bodyEditors.isEmpty() ? null : body);
     }
 
     private static StringBuilder appendQuery(StringBuilder target, String parameter, String value) {

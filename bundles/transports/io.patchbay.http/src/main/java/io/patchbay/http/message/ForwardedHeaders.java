@@ -35,7 +35,6 @@ import java.util.stream.Stream;
  *     {@code -proto}, {@code -host} and {@code -port}
  */
 public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
-    static final ForwardedHeaders NONE = new ForwardedHeaders(TrustedProxies.NONE, false);
 
     private static final Set<String> HEADERS =
             Set.of(
