@@ -27,7 +27,10 @@ final class InboundPacketStream extends InputStream {
     private static final int CONNACK = 2;
     private static final int PUBLISH = 3;
     private static final int DISCONNECT = 14;
+
+    /** Limits the answer of a wrong port that happens to start like CONNACK. */
     private static final int MAX_CONTROL_PACKET_BYTES = 1 << 20;
+
     private static final int SKIP_BUFFER_BYTES = 8192;
     private static final long PLACEHOLDER_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -129,9 +132,6 @@ final class InboundPacketStream extends InputStream {
         }
         var body = new byte[length];
         source.readFully(body);
-        if (isMqtt5) {
-            PacketDecoder.validatePropertyLength(type, body);
-        }
         if (type == CONNACK && isMqtt5) {
             PacketDecoder.clampReceiveMaximum(body);
         } else if (type == DISCONNECT && length > 0) {
@@ -212,7 +212,7 @@ final class InboundPacketStream extends InputStream {
         publishBytesRead += count;
     }
 
-    private void deliver(byte[] body) throws IOException {
+    private void deliver(byte[] body) {
         String oversize =
                 isOversized()
                         ? "the message of %d bytes exceeds message_bytes_max (%d); its content was discarded"

@@ -160,6 +160,10 @@ record MqttLinkSettings(
                     "a username and no password, or a ws:// or wss:// endpoint");
         }
         require(
+                connection.headers().keySet().stream().noneMatch("host"::equalsIgnoreCase),
+                ConnectionSettings.HEADERS,
+                "no Host header, because the endpoint determines it");
+        require(
                 hasMonitor || will.topic().isEmpty(),
                 "monitor",
                 "true, because that connection registers the will");

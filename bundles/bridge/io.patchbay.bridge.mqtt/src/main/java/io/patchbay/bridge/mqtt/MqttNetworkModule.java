@@ -20,7 +20,7 @@ final class MqttNetworkModule
         implements org.eclipse.paho.client.mqttv3.internal.NetworkModule,
                 org.eclipse.paho.mqttv5.client.internal.NetworkModule {
     private final MqttEndpoint endpoint;
-    private final MqttTransport transport;
+    private final SocketTransport transport;
     private final Thread.UncaughtExceptionHandler supervisor;
     private final CountDownLatch firstWrite = new CountDownLatch(1);
     final BatchingOutputStream output;
@@ -38,11 +38,7 @@ final class MqttNetworkModule
             InboundPacketStream input,
             Consumer<Throwable> onThreadFailure) {
         this.endpoint = endpoint;
-        var socket = new SocketTransport(endpoint, broker.client());
-        this.transport =
-                endpoint.isWebSocket()
-                        ? new WebSocketTransport(socket, endpoint.uri(), broker.client()::headers)
-                        : socket;
+        this.transport = new SocketTransport(endpoint, broker.client());
         this.input = input;
         this.supervisor = (thread, failure) -> onThreadFailure.accept(failure);
         this.output = new BatchingOutputStream(this::onWritten);

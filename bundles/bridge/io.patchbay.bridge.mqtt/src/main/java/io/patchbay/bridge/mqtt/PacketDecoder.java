@@ -6,7 +6,6 @@ import io.patchbay.api.bridge.RecordHeader;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,28 +39,19 @@ final class PacketDecoder {
     }
 
     /**
-     * Decodes a PUBLISH packet. Reports a defect in the message if its packet identifier is intact.
+     * Decodes a PUBLISH packet. Reports a defect in what the producer supplied.
      *
      * @param flags the first byte of the packet
      * @param body the bytes after the fixed header; for an oversized packet only the first ones
      * @param oversize the reason to discard the properties and payload, or {@code null}
-     * @throws IOException if the message cannot even be acknowledged
      */
     static InboundMessage decodePublish(
-            int flags, byte[] body, boolean isMqtt5, @Nullable String oversize) throws IOException {
-        try {
-            return new PacketDecoder(body).publish(flags, isMqtt5, oversize);
-        } catch (BufferUnderflowException e) {
-            throw new IOException("the broker sent a truncated PUBLISH packet", e);
-        }
+            int flags, byte[] body, boolean isMqtt5, @Nullable String oversize) {
+        return new PacketDecoder(body).publish(flags, isMqtt5, oversize);
     }
 
-    private InboundMessage publish(int flags, boolean isMqtt5, @Nullable String oversize)
-            throws IOException {
+    private InboundMessage publish(int flags, boolean isMqtt5, @Nullable String oversize) {
         int qos = (flags >> 1) & 3;
-        if (qos == 3) {
-            throw new IOException("the broker sent a PUBLISH packet with QoS 3");
-        }
         boolean retain = (flags & 1) != 0;
         String topic = string("topic");
         int id = qos == 0 ? 0 : Short.toUnsignedInt(body.getShort());
@@ -131,33 +121,6 @@ final class PacketDecoder {
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             // The property is absent, or the packet is malformed, which Paho reports.
-        }
-    }
-
-    /**
-     * Checks that the properties of an MQTT 5 control packet fit into it. Paho allocates their
-     * declared length, which can be 256 MiB.
-     */
-    static void validatePropertyLength(int packetType, byte[] packet) throws IOException {
-        int offset =
-                switch (packetType) {
-                    case 13 -> packet.length; // PINGRESP
-                    case 14, 15 -> 1; // DISCONNECT, AUTH
-                    case 2, 9, 11 -> 2; // CONNACK, SUBACK, UNSUBACK
-                    case 4, 5, 6, 7 -> 3; // the acknowledgements of PUBLISH
-                    default ->
-                            throw new IOException("the broker sent a packet of type " + packetType);
-                };
-        if (offset >= packet.length) {
-            return;
-        }
-        var decoder = new PacketDecoder(packet);
-        try {
-            decoder.body.position(offset);
-            int length = decoder.variableInt();
-            decoder.body.limit(decoder.body.position() + length);
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException("the broker sent properties that exceed their packet", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.outbound.OutboundClient;
+import io.patchbay.api.outbound.OutboundException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,9 +13,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
 
-/** MQTT over TCP, optionally with TLS. */
-final class SocketTransport implements MqttTransport {
+/** A connection to a broker over TCP, optionally with TLS and WebSocket. It connects once. */
+final class SocketTransport {
     private static final Logger LOG = LoggerFactory.getLogger(SocketTransport.class);
 
     private final MqttEndpoint endpoint;
@@ -23,7 +26,8 @@ final class SocketTransport implements MqttTransport {
     /** Closed directly, because closing a TLS socket waits for a blocked writer. */
     private final Socket tcp = new Socket();
 
-    private volatile Socket socket = tcp;
+    private volatile InputStream input = InputStream.nullInputStream();
+    private volatile OutputStream output = OutputStream.nullOutputStream();
 
     /** Whether the broker has sent anything after the TLS handshake. */
     private volatile boolean hasReceived;
@@ -33,15 +37,40 @@ final class SocketTransport implements MqttTransport {
         this.client = client;
     }
 
-    @Override
-    public void connect() throws IOException {
+    /** Blocks until connected, including any TLS and WebSocket handshake. */
+    void connect() throws IOException {
+        Map<String, String> headers = endpoint.isWebSocket() ? awaitHeaders() : Map.of();
         tcp.setTcpNoDelay(true);
-        socket =
+        Socket socket =
                 client.connect(tcp, endpoint.uri().getHost(), endpoint.port(), endpoint.isSecure());
+        if (endpoint.isWebSocket()) {
+            var webSocket = new PahoWebSocket(outputOf(socket));
+            input = webSocket.open(inputOf(socket), endpoint, headers);
+            output = webSocket;
+        } else {
+            input = inputOf(socket);
+            output = outputOf(socket);
+        }
     }
 
-    @Override
-    public InputStream input() throws IOException {
+    private Map<String, String> awaitHeaders() throws OutboundException {
+        try {
+            return client.headers().join();
+        } catch (CompletionException e) {
+            throw OutboundException.of(e);
+        }
+    }
+
+    InputStream input() {
+        return input;
+    }
+
+    /** Returns an unbuffered stream. */
+    OutputStream output() {
+        return output;
+    }
+
+    private InputStream inputOf(Socket socket) throws IOException {
         return new FilterInputStream(socket.getInputStream()) {
             @Override
             public int read() throws IOException {
@@ -66,8 +95,7 @@ final class SocketTransport implements MqttTransport {
         };
     }
 
-    @Override
-    public OutputStream output() throws IOException {
+    private OutputStream outputOf(Socket socket) throws IOException {
         return new FilterOutputStream(socket.getOutputStream()) {
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
@@ -85,8 +113,8 @@ final class SocketTransport implements MqttTransport {
         return hasReceived || !endpoint.isSecure() ? failure : client.explain(failure);
     }
 
-    @Override
-    public void close() {
+    /** Closes the connection in any state and unblocks its streams. Called from any thread. */
+    void close() {
         try {
             tcp.close();
         } catch (IOException e) {

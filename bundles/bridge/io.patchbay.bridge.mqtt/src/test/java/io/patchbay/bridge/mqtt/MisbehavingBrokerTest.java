@@ -95,7 +95,8 @@ class MisbehavingBrokerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "tcp, 5, 2006 0000 ffffff7f, exceed their packet", // 256 MiB of properties
+        "ws, 5, '', timed out",
+        "ws, 3.1.1, 1503 0300 020250, not HTTP",
         "tcp, 5, 1503 0300 020250, not MQTT",
         "tcp, 3.1.1, 4854 5450, not MQTT",
         "ws, 5, 485454502f312e3120323030204f4b0d0a613a620d0a0d0a, did not upgrade" // 200 without a
@@ -107,7 +108,15 @@ class MisbehavingBrokerTest {
             Thread.ofVirtual().start(() -> answerAll(other, HEX.parseHex(answer.replace(" ", ""))));
             String endpoint =
                     (scheme.equals("ws") ? "ws://" : "") + "127.0.0.1:" + other.getLocalPort();
-            var settings = ConfigReader.of(Map.of("endpoint", endpoint, "version", version));
+            var settings =
+                    ConfigReader.of(
+                            Map.of(
+                                    "endpoint",
+                                    endpoint,
+                                    "version",
+                                    version,
+                                    "timeout",
+                                    answer.isEmpty() ? "200ms" : "20s"));
 
             try (BrokerConnection connection =
                     new MqttConnector(OutboundService.standalone()).open("test", settings)) {
@@ -127,6 +136,9 @@ class MisbehavingBrokerTest {
             try (Socket client = listener.accept()) {
                 client.getInputStream().read(new byte[4096]);
                 client.getOutputStream().write(answer);
+                if (answer.length > 0) {
+                    client.shutdownOutput();
+                }
                 client.getInputStream().readAllBytes();
             } catch (IOException e) {
                 // The client or the test has ended.

@@ -80,6 +80,15 @@ class MqttSettingsTest {
     }
 
     @Test
+    void rejectsHostHeader() {
+        var settings =
+                ConfigReader.of(Map.of("endpoint", "ws://a", "headers", Map.of("Host", "b")));
+
+        assertThatThrownBy(() -> MqttLinkSettings.of(settings))
+                .hasMessageContaining("no Host header");
+    }
+
+    @Test
     void sendsOAuthTokenAsPassword() throws Exception {
         try (TestPeer issuer = TestPeer.http();
                 var broker = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
