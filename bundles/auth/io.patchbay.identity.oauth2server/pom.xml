@@ -19,6 +19,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.support</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
 </project>

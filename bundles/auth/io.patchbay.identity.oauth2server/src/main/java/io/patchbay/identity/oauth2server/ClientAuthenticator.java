@@ -1,5 +1,7 @@
 package io.patchbay.identity.oauth2server;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.session.Identity;
@@ -10,12 +12,12 @@ import io.patchbay.wamp.Uri;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +35,13 @@ final class ClientAuthenticator {
     private final PasswordAuthenticator passwords;
 
     /** The IDs of the clients that last authenticated with a space encoded as a plus sign. */
-    private final Set<String> formEncodingClients = ConcurrentHashMap.newKeySet();
+    private final Set<String> formEncodingClients =
+            Collections.newSetFromMap(
+                    Caffeine.newBuilder()
+                            .executor(Runnable::run)
+                            .maximumSize(MAX_REMEMBERED_CLIENTS)
+                            .<String, Boolean>build()
+                            .asMap());
 
     /**
      * An identified client.
@@ -139,9 +147,6 @@ final class ClientAuthenticator {
     }
 
     private Client remember(String id, boolean isFormEncoding, Client client) {
-        if (formEncodingClients.size() >= MAX_REMEMBERED_CLIENTS) {
-            formEncodingClients.clear();
-        }
         if (isFormEncoding) {
             formEncodingClients.add(id);
         } else {
