@@ -39,7 +39,6 @@ public final class NetworkReceive implements Receive {
 
     @Override
     public long readFrom(ScatteringByteChannel channel) throws IOException {
-
         long count = read(channel, prefix);
         if (prefix.hasRemaining()) {
             return count;
