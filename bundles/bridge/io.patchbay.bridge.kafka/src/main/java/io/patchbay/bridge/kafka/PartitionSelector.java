@@ -41,9 +41,10 @@ record PartitionSelector(@Nullable Long partition, String algorithm, @Nullable S
      * Returns the partition, or {@code null} to let Kafka select it.
      *
      * @param partitionCount supplies the topic's partition count; may block
-     * @throws IllegalArgumentException if the requested partition does not exist
+     * @throws IllegalArgumentException if an option is invalid or the partition does not exist
      */
     @Nullable Integer select(BridgeRecord record, IntSupplier partitionCount) {
+        SinkOptions.validateEvaluated(record.options());
         Dict evaluated = record.options().dict(PARTITIONER);
         Object requested = record.options().get(PARTITION);
         Long number =

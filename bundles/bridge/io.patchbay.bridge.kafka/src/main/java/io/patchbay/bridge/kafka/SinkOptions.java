@@ -6,6 +6,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsBinder;
+import io.patchbay.wamp.Dict;
 
 import java.time.Duration;
 import java.util.List;
@@ -88,6 +89,16 @@ record SinkOptions(
     static SinkOptions of(ConfigReader options) {
         IGNORED.forEach(options::findString);
         return SettingsBinder.bind(SinkOptions.class, options);
+    }
+
+    /** Rejects options of a record that would have no effect, because the producer is shared. */
+    static void validateEvaluated(Dict options) {
+        for (String key : options.asMap().keySet()) {
+            if (!key.equals("partition") && !key.equals("partitioner") && !IGNORED.contains(key)) {
+                throw new IllegalArgumentException(
+                        "/action/options/" + key + ": must not depend on the event");
+            }
+        }
     }
 
     boolean isIdempotent() {
