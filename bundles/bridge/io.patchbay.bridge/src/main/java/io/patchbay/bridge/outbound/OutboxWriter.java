@@ -251,10 +251,14 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     }
 
     /** Fails the buffered events when no worker remains to write them. */
-    public synchronized void rejectPending() {
-        isClosed = true;
-        List.of(heldBatch, inboundBatch, pendingBatch)
-                .forEach(batch -> reject(batch, new IOException("the bridge has stopped")));
+    public void rejectPending() {
+        List<Batch> batches;
+        synchronized (this) {
+            isClosed = true;
+            batches = List.of(heldBatch, inboundBatch, pendingBatch);
+        }
+        // Outside the lock, because this runs the callbacks of publishers.
+        batches.forEach(batch -> reject(batch, new IOException("the bridge has stopped")));
     }
 
     /** The thread that writes to one outbox. */
