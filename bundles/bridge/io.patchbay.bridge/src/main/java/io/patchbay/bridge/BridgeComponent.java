@@ -122,7 +122,7 @@ public final class BridgeComponent
         this.replicator =
                 new QueueReplicator(
                         settings.directory().resolve("_replicas"),
-                        id -> specs.realmOf(MappingData.mappingOf(id)),
+                        id -> specs.realmOf(SpecNames.mappingOf(id)),
                         formats,
                         settings.failoverTimeout(),
                         diskLoop);

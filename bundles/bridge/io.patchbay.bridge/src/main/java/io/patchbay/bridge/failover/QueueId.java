@@ -1,5 +1,7 @@
 package io.patchbay.bridge.failover;
 
+import io.patchbay.bridge.spec.SpecNames;
+
 /**
  * Identifies a queue within the cluster.
  *
@@ -36,6 +38,6 @@ record QueueId(String node, String name, long journalId) {
         return (isDeadLetters() ? "the dead letters of " : "the queue of ")
                 + node
                 + " for mapping "
-                + mapping().split("@", 2)[0];
+                + SpecNames.mappingOf(mapping());
     }
 }

@@ -74,11 +74,6 @@ public final class MappingData {
                         InstantSource.system());
     }
 
-    /** Returns the name of the mapping in the ID of its data. */
-    public static String mappingOf(String id) {
-        return DataCatalog.keyOf(id).split("@", 2)[0];
-    }
-
     public DataCatalog catalog() {
         return catalog;
     }

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.spec;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.disk.DataCatalog;
 
 import java.util.regex.Pattern;
 
@@ -26,6 +27,11 @@ public final class SpecNames {
     public static String normalize(String name) {
         var matcher = BONDY_BRIDGE_NAME.matcher(name);
         return matcher.matches() ? matcher.group(1).replace('_', '.') : name;
+    }
+
+    /** Returns the name of the mapping in the ID of its data, such as {@code orders@7bf439fe}. */
+    public static String mappingOf(String dataId) {
+        return DataCatalog.keyOf(dataId).split("@", 2)[0];
     }
 
     /** Replaces or removes invalid characters and truncates the result to 80 characters. */
