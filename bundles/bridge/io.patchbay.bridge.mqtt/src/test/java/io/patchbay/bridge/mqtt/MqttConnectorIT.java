@@ -302,6 +302,7 @@ class MqttConnectorIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"5", "3.1.1"})
+    @ResourceLock("tls") // the first handshakes of a broker are slow
     void tellsAnotherAddressOfABrokerFromAnotherBroker(String version) throws Exception {
         var connector = new MqttConnector(OutboundService.standalone());
         MqttBroker broker = BROKERS.get(Kind.ARTEMIS);
