@@ -5,7 +5,6 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.spi.history.ReadRequest;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,8 +2,6 @@ package io.patchbay.eventlog;
 
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
-import io.patchbay.spi.history.ReadRequest;
-import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.Quota;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;

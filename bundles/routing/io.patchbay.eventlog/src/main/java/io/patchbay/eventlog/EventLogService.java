@@ -12,12 +12,9 @@ import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.history.EventLogs;
-import io.patchbay.spi.history.EventPage;
-import io.patchbay.spi.history.EventQuery;
 import io.patchbay.spi.history.EventReader;
+import io.patchbay.spi.history.HistoryCall;
 import io.patchbay.spi.history.LogId;
-import io.patchbay.spi.history.ReadRequest;
-import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.disk.DataCatalog;
@@ -25,6 +22,9 @@ import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -517,7 +517,12 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     }
 
     @Override
-    public CompletableFuture<EventPage> read(ReadRequest request, EventReader reader) {
+    public void read(HistoryCall call, List<LogId> ids, MatchPolicy match, Uri pattern) {
+        new ReadProcedures(this, call).read(ReadRequest.of(call, ids, match, pattern));
+    }
+
+    /** Reads the events after a position. Canceling the future ends the wait. */
+    CompletableFuture<EventPage> read(ReadRequest request, EventReader reader) {
         return submitRequest(result -> read(request, reader, result));
     }
 
@@ -599,7 +604,11 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     }
 
     @Override
-    public CompletableFuture<EventPage> query(EventQuery query, EventReader reader) {
+    public void getEvents(HistoryCall call, LogId log, long subscription, MatchPolicy match) {
+        new ReadProcedures(this, call).getEvents(log, subscription, match);
+    }
+
+    CompletableFuture<EventPage> query(EventQuery query, EventReader reader) {
         return submitRequest(
                 result -> {
                     EventLog log = require(query.log());
@@ -611,7 +620,15 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     }
 
     @Override
-    public CompletableFuture<Boolean> unsubscribe(SubscriptionName name) {
+    public void unsubscribe(HistoryCall call) {
+        SubscriptionName name = SubscriptionName.of(call, call.argument(0));
+        call.await(
+                0,
+                () -> unsubscribe(name),
+                found -> call.tryRespond(Dict.EMPTY, Payload.of(found)));
+    }
+
+    CompletableFuture<Boolean> unsubscribe(SubscriptionName name) {
         return submitRequest(
                 result -> forward(subscriptions.delete(DurableSubscriptions.keyOf(name)), result));
     }

@@ -1,10 +1,7 @@
 package io.patchbay.eventlog;
 
 import io.patchbay.api.session.WampException;
-import io.patchbay.spi.history.EventLogs;
-import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.LoggedEvent;
-import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
@@ -356,7 +353,7 @@ final class LogReaders {
                         issue(storage.latest()).format(),
                         "oldest",
                         issue(oldest).format());
-        return fail(read, new WampException(EventLogs.GAP, Payload.of(List.of(text), positions)));
+        return fail(read, new WampException(Errors.GAP, Payload.of(List.of(text), positions)));
     }
 
     private static Next fail(PendingRead read, WampException error) {

@@ -1,8 +1,6 @@
 package io.patchbay.eventlog;
 
-import io.patchbay.spi.history.EventPage;
-import io.patchbay.spi.history.EventQuery;
-import io.patchbay.spi.history.EventQuery.Bound;
+import io.patchbay.eventlog.EventQuery.Bound;
 import io.patchbay.spi.history.EventReader;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.wamp.WampError;
@@ -124,7 +122,9 @@ final class LogSearch {
                     findBounds(entry);
                 } else if (isFull() && order.compare(entry, matches.last()) > 0) {
                     isExhausted = true;
-                } else if (isInRange(entry) && reader.accepts(entry.event())) {
+                } else if (isInRange(entry)
+                        && query.selects(entry.event())
+                        && reader.accepts(entry.event())) {
                     add(entry);
                 }
             }

@@ -1,8 +1,6 @@
 package io.patchbay.eventlog;
 
-import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.EventReader;
-import io.patchbay.spi.history.ReadRequest;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,10 +10,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.Position.Mark;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.json.Json;
-import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.LoggedEvent;
-import io.patchbay.spi.history.ReadRequest;
-import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.store.Change;
 
 import org.junit.jupiter.api.AfterEach;
@@ -185,7 +182,7 @@ class DurableSubscriptionsTest {
             store(KEY, record(position.format()));
             Throwable failure = await(a.read(null, 1, NAME).handle((page, cause) -> cause));
             assertThat(((WampException) WampException.unwrap(failure)).error())
-                    .isEqualTo(EventLogs.GAP);
+                    .isEqualTo(Errors.GAP);
 
             acknowledge(a, latest(a));
             publish(a, 2);

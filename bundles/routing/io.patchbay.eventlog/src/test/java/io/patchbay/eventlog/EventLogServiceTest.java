@@ -11,13 +11,8 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
-import io.patchbay.spi.history.EventLogs;
-import io.patchbay.spi.history.EventPage;
-import io.patchbay.spi.history.EventQuery;
 import io.patchbay.spi.history.EventReader;
 import io.patchbay.spi.history.LoggedEvent;
-import io.patchbay.spi.history.ReadRequest;
-import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.spi.store.Change;
@@ -100,7 +95,7 @@ class EventLogServiceTest {
         cluster.settle();
         if (result.isCompletedExceptionally()) {
             assertThat(((WampException) WampException.unwrap(result.exceptionNow())).error())
-                    .isEqualTo(EventLogs.GAP);
+                    .isEqualTo(Errors.GAP);
             return List.of();
         }
         EventPage page = await(result);
@@ -743,7 +738,8 @@ class EventLogServiceTest {
         var reader = new CountingReader();
 
         CompletableFuture<EventPage> result =
-                a.service.query(new EventQuery(LOG, Map.of(), false, 10), reader);
+                a.service.query(
+                        new EventQuery(LOG, null, false, 10, 0, Long.MAX_VALUE, Map.of()), reader);
         while (a.loop.step()) {
             assertThat(reader.reservedBytes).isGreaterThanOrEqualTo(reader.acceptedBytes);
         }

@@ -1,12 +1,9 @@
 package io.patchbay.eventlog;
 
 import io.patchbay.spi.cluster.Node;
-import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.EventReader;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
-import io.patchbay.spi.history.ReadRequest;
-import io.patchbay.spi.history.SubscriptionName;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.testkit.ManualLoop;

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
-import io.patchbay.spi.history.EventLogs;
-import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.LoggedEvent;
-import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -251,7 +248,7 @@ class SimulationTest {
 
             void onError(WampException error) {
                 isAtEnd = false;
-                if (error.error().equals(EventLogs.GAP)) {
+                if (error.error().equals(Errors.GAP)) {
                     assertThat(scenario.allowsGaps).as("%s: a gap without a loss", name).isTrue();
                     gaps++;
                     firstExpected = events.size();

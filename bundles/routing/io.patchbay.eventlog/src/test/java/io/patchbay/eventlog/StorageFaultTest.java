@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.eventlog.SimulatedCluster.TopicReader;
-import io.patchbay.spi.history.EventLogs;
-import io.patchbay.spi.history.EventPage;
 import io.patchbay.spi.history.LogId;
-import io.patchbay.spi.history.ReadRequest;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
@@ -99,7 +96,7 @@ class StorageFaultTest {
                 }
             } catch (CompletionException e) {
                 var error = (WampException) WampException.unwrap(e);
-                assertThat(error.error()).isEqualTo(EventLogs.GAP);
+                assertThat(error.error()).isEqualTo(Errors.GAP);
                 assertThat(++gaps).isLessThan(10);
                 position = (String) error.payload().kwargs().get("oldest");
             }

@@ -2,6 +2,7 @@ package io.patchbay.spi.history;
 
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,6 @@ import java.util.concurrent.CompletableFuture;
  */
 @ProviderType
 public interface EventLogs {
-    /** The error for a position after which events are lost. */
-    Uri GAP = Uri.of("wamp.error.history_gap");
-
     /** The maximum length of {@link LoggedEvent#body}. */
     int MAX_EVENT_BYTES = 24 << 20;
 
@@ -50,17 +48,12 @@ public interface EventLogs {
     /** Makes the readers of a log get a gap, because events were dispatched but not appended. */
     void reportLoss(LogId log, long events);
 
-    /**
-     * Reads the events after a position. Canceling the future ends the wait.
-     *
-     * <p>The error {@link #GAP} has two keyword arguments: {@code position} is the end of the log,
-     * and {@code oldest} the first position after the gap.
-     */
-    CompletableFuture<EventPage> read(ReadRequest request, EventReader reader);
+    /** Answers {@code wamp.history.read} from the logs that cover the pattern, at least one. */
+    void read(HistoryCall call, List<LogId> logs, MatchPolicy match, Uri pattern);
 
-    /** Searches the retained events, in their order in the log or in reverse. */
-    CompletableFuture<EventPage> query(EventQuery query, EventReader reader);
+    /** Answers {@code wamp.subscription.get_events} from a log that covers the subscription. */
+    void getEvents(HistoryCall call, LogId log, long subscription, MatchPolicy match);
 
-    /** Deletes a durable subscription. The result tells whether it existed. */
-    CompletableFuture<Boolean> unsubscribe(SubscriptionName name);
+    /** Answers {@code wamp.history.unsubscribe}. */
+    void unsubscribe(HistoryCall call);
 }

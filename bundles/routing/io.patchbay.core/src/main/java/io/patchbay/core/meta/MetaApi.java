@@ -38,7 +38,7 @@ public final class MetaApi implements RealmMetaApi {
     private final Map<Uri, MetaProcedure> nodeQueries = new HashMap<>();
 
     private final Testaments testaments;
-    private final EventHistoryProcedures history;
+    private final HistoryAccess history;
 
     private record Entry(Feature feature, MetaProcedure procedure) {}
 
@@ -56,7 +56,7 @@ public final class MetaApi implements RealmMetaApi {
         add(Feature.REGISTRATION_META_API, "wamp.registration.", registrations.byName());
         var subscriptions = new SubscriptionProcedures(realm);
         add(Feature.SUBSCRIPTION_META_API, "wamp.subscription.", subscriptions.byName());
-        this.history = new EventHistoryProcedures(realm, subscriptions);
+        this.history = new HistoryAccess(realm, subscriptions);
         add(Feature.EVENT_HISTORY, "wamp.", history.byName());
     }
 

@@ -243,22 +243,21 @@ final class MetaCall {
      * Continues the call after asking any dynamic authorizers about a further action. The task
      * still has to authorize that action. It does not run if the caller has left.
      */
-    void whenAuthorizationReady(Action action, Uri uri, Dict options, Runnable task) {
-        caller.authorization()
-                .whenReady(
-                        action,
-                        uri,
-                        MatchPolicy.EXACT,
-                        options,
-                        () -> {
-                            try {
-                                if (caller.isOpen()) {
-                                    task.run();
-                                }
-                            } catch (InvalidOptionException e) {
-                                reject(WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
-                            }
-                        });
+    void whenAuthorizationReady(
+            Action action, Uri uri, MatchPolicy match, Dict options, Runnable task) {
+        caller.authorization().whenReady(action, uri, match, options, () -> resume(task));
+    }
+
+    private void resume(Runnable task) {
+        try {
+            if (caller.isOpen()) {
+                task.run();
+            }
+        } catch (InvalidOptionException e) {
+            reject(WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+        } catch (MetaCallException e) {
+            reject(e.error, String.valueOf(e.getMessage()));
+        }
     }
 
     void reject(Uri error, String text) {

@@ -14,7 +14,6 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
@@ -99,7 +98,7 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
     static Map<String, Object> details(RegistryEntry entry) {
         var details = new LinkedHashMap<String, Object>();
         details.put("id", entry.id());
-        details.put("created", formatTime(entry.created()));
+        details.put("created", TIMESTAMP_FORMAT.format(entry.created()));
         details.put("uri", entry.uri().toString());
         details.put("match", entry.match().wireName());
         if (entry instanceof Registration registration) {
@@ -147,10 +146,5 @@ abstract class RegistryProcedures<E extends RegistryEntry> {
 
     MetaCallException notFound(long id) {
         return new MetaCallException(noSuchEntry, "there is no " + entryType + " " + id);
-    }
-
-    /** Formats an ISO 8601 timestamp with exactly three fractional digits. */
-    static String formatTime(Instant instant) {
-        return TIMESTAMP_FORMAT.format(instant);
     }
 }

@@ -35,7 +35,6 @@ import java.util.stream.Stream;
 final class ScatterGather {
     private static final Logger LOG = LoggerFactory.getLogger(ScatterGather.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    static final String UNANSWERED_NODES = NodeResults.UNANSWERED;
     private static final String LOCAL_NODE = "";
 
     /** Larger results are decoded and merged off the event loop. */
@@ -230,7 +229,7 @@ final class ScatterGather {
     private void respond(long request, MergeStrategy strategy, int limit, Runnable resume) {
         List<String> nodes =
                 Stream.concat(pendingNodes.stream(), unreachableNodes.stream()).toList();
-        Dict details = nodes.isEmpty() ? Dict.EMPTY : Dict.of(UNANSWERED_NODES, nodes);
+        Dict details = nodes.isEmpty() ? Dict.EMPTY : Dict.of(NodeResults.UNANSWERED, nodes);
         Consumer<Message.ToClient> send =
                 response -> {
                     resume.run();

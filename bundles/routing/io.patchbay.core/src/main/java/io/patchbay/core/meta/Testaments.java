@@ -16,6 +16,7 @@ import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
@@ -136,7 +137,11 @@ final class Testaments {
                     "payload passthru mode was not announced by both client and router");
         } else {
             call.whenAuthorizationReady(
-                    Action.PUBLISH, topic, options, () -> add(call, scope, message));
+                    Action.PUBLISH,
+                    topic,
+                    MatchPolicy.EXACT,
+                    options,
+                    () -> add(call, scope, message));
         }
     }
 

@@ -9,11 +9,13 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
 import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.history.HistoryCall;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -38,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tests {@code wamp.history.*} with the real event logs. */
 class HistoryReadTest {
+    private static final Uri GAP = Uri.of("wamp.error.history_gap");
     private static final String READ = "wamp.history.read";
     private static final String TOPIC = "com.example.orders";
     private static final String ON_JOIN = "wamp.session.on_join";
@@ -164,7 +168,7 @@ class HistoryReadTest {
         Message.Error gap = error(alice, "after", position);
         publish(4L);
 
-        assertThat(gap.error()).isEqualTo(EventLogs.GAP);
+        assertThat(gap.error()).isEqualTo(GAP);
         assertThat(read(alice, "after", gap.payload().kwargs().get("position")).values)
                 .containsExactly(4L);
         Object oldest = error(alice, "after", position).payload().kwargs().get("oldest");
@@ -197,7 +201,7 @@ class HistoryReadTest {
             logs.start();
         }
 
-        assertThat(error(alice, "after", position).error()).isEqualTo(EventLogs.GAP);
+        assertThat(error(alice, "after", position).error()).isEqualTo(GAP);
     }
 
     @Test
@@ -241,6 +245,70 @@ class HistoryReadTest {
     }
 
     @Test
+    void failsEveryCallRetryablyWhileLogsAreStopped() {
+        long subscription = alice.subscribe(TOPIC);
+        call(alice, TOPIC, "after", read(alice).position);
+        assertThat(alice.received()).isEmpty();
+        var stopped =
+                kit.nodes().stream()
+                        .map(node -> new WeakReference<>(node.eventLogs().service()))
+                        .toList();
+        logs.stop();
+
+        assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        assertEveryProcedureIsUnavailable(subscription);
+        call(alice, "org.example.unrecorded");
+        assertThat(alice.next(Message.Error.class).error())
+                .hasToString("wamp.error.history_unavailable");
+
+        kit.advance(Duration.ofSeconds(6)); // ends the timers of the logs
+        await().untilAsserted(
+                        () -> {
+                            System.gc();
+                            assertThat(stopped).allMatch(service -> service.refersTo(null));
+                        });
+    }
+
+    @Test
+    void failsEveryCallRetryablyIfReplacedBundleCannotLoadClass() {
+        InvocationHandler stale =
+                (proxy, method, args) -> {
+                    if (args[0] instanceof HistoryCall call) {
+                        call.await(
+                                0,
+                                CompletableFuture::allOf,
+                                done -> {
+                                    throw new NoClassDefFoundError("expected by the test");
+                                });
+                    }
+                    return null;
+                };
+        var service =
+                (EventLogs)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {EventLogs.class},
+                                stale);
+        kit.nodes().forEach(node -> node.eventLogs().bind(service));
+
+        assertEveryProcedureIsUnavailable(alice.subscribe(TOPIC));
+        assertThat(
+                        kit.nodes().stream()
+                                .mapToLong(node -> node.counters().internalErrors.sumThenReset())
+                                .sum())
+                .isEqualTo(3);
+    }
+
+    private void assertEveryProcedureIsUnavailable(long subscription) {
+        call(alice, TOPIC);
+        alice.call("wamp.history.unsubscribe", "billing");
+        alice.call("wamp.subscription.get_events", subscription);
+        for (int i = 0; i < 3; i++) {
+            assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        }
+    }
+
+    @Test
     void recordsMetaEventsWhileLogsRestart() {
         logs.configure("'history': [{'uri': 'wamp.session.on_join'}]");
         call(alice, ON_JOIN);
@@ -265,7 +333,7 @@ class HistoryReadTest {
         services.forEach(EventLogBinding::bind);
 
         call(alice, ON_JOIN, "after", position);
-        assertThat(alice.next(Message.Error.class).error()).isEqualTo(EventLogs.GAP);
+        assertThat(alice.next(Message.Error.class).error()).isEqualTo(GAP);
     }
 
     private static EventLogs refusingEvents(EventLogs service) {
@@ -293,7 +361,7 @@ class HistoryReadTest {
             Message.Error gap = error(reader, "after", before.position);
 
             assertThat(before.values).containsExactly(1L);
-            assertThat(gap.error()).isEqualTo(EventLogs.GAP);
+            assertThat(gap.error()).isEqualTo(GAP);
             assertThat(read(reader, "after", gap.payload().kwargs().get("oldest")).values)
                     .containsExactly(2L);
             reader.call("wamp.subscription.get_events", reader.subscribe(TOPIC));
@@ -343,7 +411,7 @@ class HistoryReadTest {
 
         assertThat(first.values).containsExactly("a".repeat(1200));
         assertThat(second.values).containsExactly("b".repeat(1200));
-        assertThat(tooLarge.error()).isEqualTo(EventLogs.GAP);
+        assertThat(tooLarge.error()).isEqualTo(GAP);
         assertThat(read(small, "after", tooLarge.payload().kwargs().get("position")).values)
                 .containsExactly("d");
     }
@@ -397,14 +465,14 @@ class HistoryReadTest {
     void keepsDurableSubscriptionToItsUserAndTopic() {
         read(alice, "name", "billing", "start", "latest");
 
-        assertThat(error(publisher, "name", "billing").error()).isEqualTo(EventLogs.GAP);
+        assertThat(error(publisher, "name", "billing").error()).isEqualTo(GAP);
         call(alice, "com.example.other", "name", "billing");
         assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.INVALID_ARGUMENT);
         publisher.call("wamp.history.unsubscribe", "billing");
         assertThat(publisher.next(Message.Result.class).payload().args()).containsExactly(false);
         alice.call("wamp.history.unsubscribe", "billing");
         assertThat(alice.next(Message.Result.class).payload().args()).containsExactly(true);
-        assertThat(error(alice, "name", "billing").error()).isEqualTo(EventLogs.GAP);
+        assertThat(error(alice, "name", "billing").error()).isEqualTo(GAP);
     }
 
     @ParameterizedTest
@@ -502,7 +570,7 @@ class HistoryReadTest {
             read(alice, "name", "used", "wait", 0L);
         }
 
-        assertThat(error(alice, "name", "unused").error()).isEqualTo(EventLogs.GAP);
+        assertThat(error(alice, "name", "unused").error()).isEqualTo(GAP);
     }
 
     @Test

@@ -1,8 +1,9 @@
-package io.patchbay.core.meta;
+package io.patchbay.eventlog;
 
-import static io.patchbay.core.meta.MetaCallException.invalidArgument;
+import static io.patchbay.eventlog.Errors.invalidArgument;
 
-import io.patchbay.spi.history.EventQuery.Bound;
+import io.patchbay.spi.history.HistoryCall;
+import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.IntegerCoercion;
@@ -15,19 +16,22 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 
 /**
- * The arguments of {@code wamp.subscription.get_events}. An event must satisfy all conditions.
+ * The arguments of {@code wamp.subscription.get_events}. An event must satisfy all conditions. The
+ * result ends at the limit, or with the event that reaches 1 MiB.
  *
  * @param topic the topic to filter by, or {@code null} for all
  * @param isReverse whether to return the newest events first
  * @param limit the maximum number of events
  * @param fromMillis the start of the time range in epoch milliseconds, inclusive
  * @param toMillis the end of the time range, exclusive
- * @param bounds further bounds given as publication IDs
+ * @param bounds further bounds given as publication IDs; each must be in the log
  */
-record EventHistoryArguments(
+record EventQuery(
+        LogId log,
         @Nullable Uri topic,
         boolean isReverse,
         int limit,
@@ -41,8 +45,20 @@ record EventHistoryArguments(
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final int MAX_YEAR = 9999;
 
+    /** How a publication limits the range. */
+    enum Bound {
+        FROM_PUBLICATION,
+        AFTER_PUBLICATION,
+        BEFORE_PUBLICATION,
+        UNTIL_PUBLICATION;
+
+        String keyword() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     /** Parses a call. Crossbar has the limit as second argument, and returns the newest first. */
-    static EventHistoryArguments of(MetaCall call, boolean followsCrossbar) {
+    static EventQuery of(HistoryCall call, LogId log, boolean followsCrossbar) {
         long from =
                 Math.max(
                         timeBound(call, "from_time", true, Long.MIN_VALUE),
@@ -53,10 +69,12 @@ record EventHistoryArguments(
                         timeBound(call, "until_time", false, Long.MAX_VALUE));
         int limit =
                 followsCrossbar
-                        ? limit(call.get(1), limit(call.get("limit"), CROSSBAR_DEFAULT_LIMIT))
-                        : limit(call.get("limit"), MAX_EVENTS);
-        return new EventHistoryArguments(
-                topic(call), isReverse(call, followsCrossbar), limit, from, to, bounds(call));
+                        ? limit(
+                                call.argument(1),
+                                limit(call.argument("limit"), CROSSBAR_DEFAULT_LIMIT))
+                        : limit(call.argument("limit"), MAX_EVENTS);
+        return new EventQuery(
+                log, topic(call), isReverse(call, followsCrossbar), limit, from, to, bounds(call));
     }
 
     /** Returns whether an event satisfies the conditions on its topic and time. */
@@ -66,8 +84,8 @@ record EventHistoryArguments(
                 && event.timeMillis() < toMillis;
     }
 
-    private static @Nullable Uri topic(MetaCall call) {
-        return switch (call.get("topic")) {
+    private static @Nullable Uri topic(HistoryCall call) {
+        return switch (call.argument("topic")) {
             case null -> null;
             case String text
                     when text.length() <= Uri.MAX_LENGTH && Uri.of(text).isValid(UriRule.LOOSE) ->
@@ -76,8 +94,8 @@ record EventHistoryArguments(
         };
     }
 
-    private static boolean isReverse(MetaCall call, boolean defaultValue) {
-        return switch (call.get("reverse")) {
+    private static boolean isReverse(HistoryCall call, boolean defaultValue) {
+        return switch (call.argument("reverse")) {
             case null -> defaultValue;
             case Boolean value -> value;
             case Object other -> throw invalidArgument("reverse", other, "true or false");
@@ -99,8 +117,8 @@ record EventHistoryArguments(
      * @param atStart whether the bound precedes rather than follows the events of that millisecond
      */
     private static long timeBound(
-            MetaCall call, String keyword, boolean atStart, long defaultValue) {
-        Object value = call.get(keyword);
+            HistoryCall call, String keyword, boolean atStart, long defaultValue) {
+        Object value = call.argument(keyword);
         if (value == null) {
             return defaultValue;
         }
@@ -123,10 +141,10 @@ record EventHistoryArguments(
         throw invalidArgument(keyword, value, "a timestamp such as 2006-01-02T15:04:05.000Z");
     }
 
-    private static Map<Bound, Long> bounds(MetaCall call) {
+    private static Map<Bound, Long> bounds(HistoryCall call) {
         var bounds = new EnumMap<Bound, Long>(Bound.class);
         for (Bound bound : Bound.values()) {
-            Object value = call.get(bound.keyword());
+            Object value = call.argument(bound.keyword());
             Long publication = IntegerCoercion.toLong(value);
             if (publication != null && Ids.isValid(publication)) {
                 bounds.put(bound, publication);

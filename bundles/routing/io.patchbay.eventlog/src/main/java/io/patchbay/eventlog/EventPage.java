@@ -1,4 +1,6 @@
-package io.patchbay.spi.history;
+package io.patchbay.eventlog;
+
+import io.patchbay.spi.history.LoggedEvent;
 
 import java.util.List;
 
@@ -9,7 +11,7 @@ import java.util.List;
  * @param hasMore whether the reader has yet to catch up
  * @param unreachableNodes the members that may hold events that this node lacks
  */
-public record EventPage(
+record EventPage(
         List<LoggedEvent> events,
         String position,
         boolean hasMore,

@@ -1,0 +1,158 @@
+package io.patchbay.eventlog;
+
+import io.patchbay.api.management.NodeResults;
+import io.patchbay.api.session.WampException;
+import io.patchbay.spi.history.HistoryCall;
+import io.patchbay.spi.history.LogId;
+import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.spi.realm.Conventions;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Answers a call of {@code wamp.history.read} or {@code wamp.subscription.get_events} from this
+ * node's copy of the logs. Runs on the caller's event loop.
+ *
+ * <p>Specification: Advanced Profile, "Event History".
+ */
+record ReadProcedures(EventLogService logs, HistoryCall call) {
+    private static final DateTimeFormatter TIMESTAMP =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
+
+    /** The heap size of the fields of an event in a result, in addition to its body. */
+    private static final int FIELD_BYTES = 512;
+
+    /** The shape of an event in a result. */
+    private interface Formatter {
+        /** Adds the fields that not all shapes have. */
+        void addFields(Map<String, Object> fields, LoggedEvent event, Dict details);
+    }
+
+    void read(ReadRequest request) {
+        String after = Objects.requireNonNullElse(request.after(), "");
+        int length = request.topic().toString().length() + after.length();
+        call.await(length, () -> logs.read(request, call), page -> onPage(request, page));
+    }
+
+    private void onPage(ReadRequest request, EventPage page) {
+        if (!tryRespond(page)) {
+            switch (page.events().size()) {
+                case 0 -> throw tooLarge();
+                case 1 -> throw undeliverableEvent(page.position());
+                default -> read(request.withLimit(page.events().size() / 2));
+            }
+        }
+    }
+
+    private static WampException tooLarge() {
+        String text = "the result exceeds the caller's maximum message size or nesting depth";
+        return Errors.of(WampError.PAYLOAD_SIZE_EXCEEDED, text);
+    }
+
+    /** Returns a gap, which is the one error after which every reader moves on. */
+    private static WampException undeliverableEvent(String positionAfterEvent) {
+        return new WampException(
+                Errors.GAP,
+                Payload.of(
+                        List.of("the next event is too large or too deeply nested for the caller"),
+                        Map.of("position", positionAfterEvent, "oldest", positionAfterEvent)));
+    }
+
+    private boolean tryRespond(EventPage page) {
+        try (DecodeBudget budget = call.openDecodeBudget()) {
+            var result = new LinkedHashMap<String, Object>();
+            result.put("events", format(page, ReadProcedures::addPageFields, budget));
+            result.put("position", page.position());
+            result.put("more", page.hasMore());
+            result.put("unreachable", page.unreachableNodes());
+            return call.tryRespond(Dict.EMPTY, Payload.of(result));
+        } catch (DecodeLimitException e) {
+            // A lack of memory must not make the reader skip the event.
+            if (e.isTemporary() && page.events().size() == 1) {
+                throw WampException.of(e);
+            }
+            return false;
+        }
+    }
+
+    private static void addPageFields(Map<String, Object> fields, LoggedEvent event, Dict details) {
+        fields.put("topic", event.topic().toString());
+        fields.put("details", details.asMap());
+    }
+
+    void getEvents(LogId log, long subscription, MatchPolicy match) {
+        boolean isCrossbar = call.realm().rules().conventions() == Conventions.CROSSBAR;
+        EventQuery query = EventQuery.of(call, log, isCrossbar);
+        Formatter shape = isCrossbar ? this::addCrossbarFields : standardShape(subscription, match);
+        call.await(0, () -> logs.query(query, call), page -> respond(page, shape, isCrossbar));
+    }
+
+    private void respond(EventPage page, Formatter shape, boolean isOneList) {
+        List<String> missing = page.unreachableNodes();
+        Dict details = missing.isEmpty() ? Dict.EMPTY : Dict.of(NodeResults.UNANSWERED, missing);
+        try (DecodeBudget budget = call.openDecodeBudget()) {
+            List<Object> events = format(page, shape, budget);
+            Payload result = Payload.of(isOneList ? List.<Object>of(events) : events, Map.of());
+            if (!call.tryRespond(details, result)) {
+                throw tooLarge();
+            }
+        } catch (DecodeLimitException e) {
+            throw Errors.of(WampException.of(e).error(), e.getMessage() + "; use a lower limit");
+        }
+    }
+
+    private static Formatter standardShape(long subscription, MatchPolicy match) {
+        boolean isPattern = match != MatchPolicy.EXACT;
+        return (fields, event, details) -> {
+            Dict shown = isPattern ? details.with("topic", event.topic().toString()) : details;
+            fields.put("subscription", subscription);
+            fields.put("details", shown.asMap());
+        };
+    }
+
+    /** Unlike Crossbar, this names the publisher only if the event disclosed it. */
+    @SuppressWarnings("NullAway") // payload maps may contain null
+    private void addCrossbarFields(Map<String, Object> fields, LoggedEvent event, Dict details) {
+        addPageFields(fields, event, details);
+        fields.put("time_ns", TimeUnit.MILLISECONDS.toNanos(event.timeMillis()));
+        fields.put("realm", call.realm().uri().toString());
+        fields.put("session_id", details.get("publisher"));
+        fields.put("authid", details.get("publisher_authid"));
+        fields.put("authrole", details.get("publisher_authrole"));
+    }
+
+    private List<Object> format(EventPage page, Formatter shape, DecodeBudget budget) {
+        var events = new ArrayList<Object>(page.events().size());
+        Function<LoggedEvent, HistoryCall.Content> decoder = call.decoder(budget);
+        var timestamps = new HashMap<Instant, String>();
+        for (LoggedEvent logged : page.events()) {
+            budget.charge(FIELD_BYTES);
+            HistoryCall.Content event = decoder.apply(logged);
+            Instant time = Instant.ofEpochMilli(logged.timeMillis());
+            var fields = new LinkedHashMap<String, Object>();
+            fields.put("timestamp", timestamps.computeIfAbsent(time, TIMESTAMP::format));
+            fields.put("publication", logged.publication());
+            shape.addFields(fields, logged, event.details());
+            fields.put("args", event.payload().args());
+            fields.put("kwargs", event.payload().kwargs());
+            events.add(fields);
+        }
+        return events;
+    }
+}
