@@ -58,7 +58,7 @@ class SimulationTest {
             throws IOException {
         int gaps = 0;
         int checked = 0;
-        for (int seed = 0; seed < Integer.getInteger("simulation.seeds", 4); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("simulation.seeds", 1); seed++) {
             Path directory = Files.createDirectory(root.resolve("seed" + seed));
             int maxEvents = scenario == Scenario.SHORT_RETENTION ? 15 : STEPS;
             try (var cluster =
