@@ -8,6 +8,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Receipt;
 import io.patchbay.eventlog.ReplicationMessage.Records;
+import io.patchbay.eventlog.SubscriptionListing.SubscriptionStatus;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
@@ -46,7 +47,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -305,54 +305,23 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         declineUnservedFetches();
         metrics.setLogs(logs.values().stream().map(EventLog::status).toList());
         if (++ticks % TICKS_PER_SWEEP == 0 && !isSweeping) {
-            sweep("", new HashMap<>());
+            sweep("", new SubscriptionSweep(logsByKey, new HashMap<>()));
         }
     }
-
-    /** The durable subscriptions of a log that a sweep has seen so far. */
-    private record Tally(long count, Position furthestBehind) {}
 
     /** Sweeps one page of the durable subscriptions per round. */
-    private void sweep(String after, Map<Long, Tally> tallies) {
-        isSweeping = false; // an exception must not prevent the next sweep
+    private void sweep(String after, SubscriptionSweep sweep) {
         catalog.ids(true).forEach(id -> subscriptions.postponeExpiry(Keys.ofData(id)));
-        CompletableFuture<Optional<String>> page =
-                subscriptions.expire(after, subscription -> count(subscription, tallies));
+        subscriptions
+                .expire(after, sweep::count)
+                .thenAccept(next -> trySubmit(() -> onSwept(next, sweep)));
         isSweeping = true;
-        page.thenAccept(
-                next ->
-                        trySubmit(
-                                next.isPresent()
-                                        ? () -> sweep(next.get(), tallies)
-                                        : () -> endSweep(tallies)));
     }
 
-    private void count(DurableSubscription subscription, Map<Long, Tally> tallies) {
-        Position position = Position.parse(subscription.position());
-        EventLog log = logsByKey.get(position.log());
-        if (log != null) {
-            tallies.merge(
-                    log.key(),
-                    new Tally(1, position),
-                    (seen, added) ->
-                            new Tally(
-                                    seen.count + 1,
-                                    log.furthestBehind(seen.furthestBehind, position)));
-        }
-    }
-
-    private void endSweep(Map<Long, Tally> tallies) {
-        isSweeping = false;
-        var lags = new HashMap<LogId, LogMetrics.Subscriptions>();
-        for (EventLog log : logs.values()) {
-            Tally tally = tallies.get(log.key());
-            if (tally != null) {
-                lags.put(
-                        log.id(),
-                        new LogMetrics.Subscriptions(tally.count, log.lagOf(tally.furthestBehind)));
-            }
-        }
-        metrics.setSubscriptions(lags);
+    private void onSwept(Optional<String> next, SubscriptionSweep sweep) {
+        isSweeping = false; // an exception must not prevent the next sweep
+        next.ifPresentOrElse(
+                key -> sweep(key, sweep), () -> metrics.setSubscriptions(sweep.lags()));
     }
 
     @Override
@@ -397,10 +366,12 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
             }
         }
         if (loaded.isDone()) {
-            catalog.sweep(
-                    logs.values().stream().map(EventLog::dataId).collect(Collectors.toSet()),
-                    loop.nanoTime());
+            catalog.sweep(dataIds(), loop.nanoTime());
         }
+    }
+
+    private Set<String> dataIds() {
+        return logs.values().stream().map(EventLog::dataId).collect(Collectors.toSet());
     }
 
     /** Deletes the events of a rule on all nodes. The result tells whether the rule exists. */
@@ -650,64 +621,25 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                 .map(log -> DurableSubscriptions.realmPrefix(realm, log.id().generation()));
     }
 
-    /** A durable subscription as operators see it. */
-    record SubscriptionStatus(String id, DurableSubscription subscription, EventLog.Lag lag) {}
-
     /** Returns the first subscriptions of a realm after an ID that pass a filter. */
     CompletableFuture<List<SubscriptionStatus>> subscriptionsOf(
             Uri realm, String after, Predicate<DurableSubscription> filter, int limit) {
-        return submitRequest(
-                result ->
-                        subscriptionPrefixOf(realm)
-                                .ifPresentOrElse(
-                                        prefix ->
-                                                list(
-                                                        new Listing(
-                                                                prefix,
-                                                                filter,
-                                                                limit,
-                                                                new ArrayList<>(),
-                                                                result),
-                                                        prefix + after),
-                                        () -> result.complete(List.of())));
-    }
-
-    private record Listing(
-            String prefix,
-            Predicate<DurableSubscription> filter,
-            int limit,
-            List<SubscriptionStatus> found,
-            CompletableFuture<List<SubscriptionStatus>> result) {
-        boolean wantsMore() {
-            return found.size() < limit && !result.isDone();
-        }
+        var listing = new SubscriptionListing(logsByKey, filter, limit, new ArrayList<>());
+        return this.<Void>submitRequest(done -> list(listing, realm, after, done))
+                .thenApply(done -> listing.found());
     }
 
     /** Lists one page of the durable subscriptions per round. */
-    private void list(Listing listing, String after) {
-        BiConsumer<String, DurableSubscription> visitor =
-                (key, subscription) -> {
-                    if (listing.wantsMore() && listing.filter.test(subscription)) {
-                        listing.found.add(
-                                statusOf(key.substring(listing.prefix.length()), subscription));
-                    }
-                };
-        Optional<String> next = subscriptions.list(listing.prefix, after, visitor);
-        if (next.isPresent() && listing.wantsMore()) {
+    private void list(
+            SubscriptionListing listing, Uri realm, String after, CompletableFuture<Void> done) {
+        Optional<String> prefix = subscriptionPrefixOf(realm);
+        Optional<String> next = prefix.flatMap(it -> listing.addPage(subscriptions, it, after));
+        if (next.isPresent() && !done.isDone()) {
             // Only a failure completes the request of a further page.
-            forward(submitRequest(page -> list(listing, next.get())), listing.result);
+            forward(submitRequest(page -> list(listing, realm, next.get(), done)), done);
         } else {
-            listing.result.complete(listing.found);
+            done.complete(null);
         }
-    }
-
-    private SubscriptionStatus statusOf(String id, DurableSubscription subscription) {
-        Position position = Position.parse(subscription.position());
-        EventLog log = logsByKey.get(position.log());
-        return new SubscriptionStatus(
-                id,
-                subscription,
-                log == null ? new EventLog.Lag(0, 0, true) : log.lagOf(subscription));
     }
 
     /** Deletes a subscription by its ID. The result tells whether it existed. */
@@ -791,12 +723,8 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private void declineIfUnserved(Peer peer, Fetch fetch) {
         EventLog log = logsByKey.get(fetch.log());
         if (log == null || log.isFailed()) {
-            peer.respond(
-                    new Records(
-                            fetch.log(),
-                            fetch.id(),
-                            log == null ? 0 : Records.UNAVAILABLE,
-                            List.of()));
+            long remainingBytes = log == null ? 0 : Records.UNAVAILABLE;
+            peer.respond(new Records(fetch.log(), fetch.id(), remainingBytes, List.of()));
         }
     }
 
@@ -804,12 +732,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     CompletableFuture<List<String>> handOverTo(Set<String> remaining) {
         return submitRequest(
                 result -> {
-                    var pending =
-                            new ArrayList<>(
-                                    catalog.describeAllExcept(
-                                            logs.values().stream()
-                                                    .map(EventLog::dataId)
-                                                    .collect(Collectors.toSet())));
+                    var pending = new ArrayList<>(catalog.describeAllExcept(dataIds()));
                     if (!loaded.isDone()) {
                         pending.add("the event history is loading");
                     }

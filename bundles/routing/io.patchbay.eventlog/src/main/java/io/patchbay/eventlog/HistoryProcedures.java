@@ -13,7 +13,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.eventlog.EventLogService.SubscriptionStatus;
+import io.patchbay.eventlog.SubscriptionListing.SubscriptionStatus;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

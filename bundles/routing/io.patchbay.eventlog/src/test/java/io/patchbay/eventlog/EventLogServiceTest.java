@@ -696,7 +696,7 @@ class EventLogServiceTest {
         publish(b, 3);
         cluster.advance(Duration.ofSeconds(10));
 
-        EventLogService.SubscriptionStatus status =
+        SubscriptionListing.SubscriptionStatus status =
                 await(b.service.subscriptionsOf(realm, "", any -> true, 10)).getFirst();
 
         assertThat(status.lag().events()).isEqualTo(3);
