@@ -10,7 +10,7 @@ import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.pki.CertificateTool;
 import io.patchbay.cluster.wire.ControlMessage;
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.Pem;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

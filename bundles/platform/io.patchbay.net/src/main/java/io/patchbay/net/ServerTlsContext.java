@@ -1,6 +1,6 @@
 package io.patchbay.net;
 
-import static io.patchbay.support.crypto.CertificateExpiry.earliest;
+import static io.patchbay.pki.CertificateExpiry.earliest;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -14,8 +14,8 @@ import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.support.crypto.CertificateExpiry;
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.CertificateExpiry;
+import io.patchbay.pki.Pem;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryPolicy;

@@ -2,7 +2,7 @@ package io.patchbay.net;
 
 import io.netty.handler.ssl.SslContextBuilder;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.Pem;
 
 import org.jspecify.annotations.Nullable;
 

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses private keys in PEM format. Thread-safe. */
-public final class PrivateKeys {
+final class PrivateKeys {
     private static final Pattern KEY_BLOCK =
             Pattern.compile(
                     "(-----BEGIN [A-Z ]*PRIVATE KEY-----)(.*?)(-----END [A-Z ]*PRIVATE KEY-----)",
@@ -29,7 +29,7 @@ public final class PrivateKeys {
      * @throws InvalidKeySpecException if there is none, or it is malformed or encrypted; the
      *     message contains no key material
      */
-    public static PKCS8EncodedKeySpec parse(String pem) throws InvalidKeySpecException {
+    static PKCS8EncodedKeySpec parse(String pem) throws InvalidKeySpecException {
         Matcher found = KEY_BLOCK.matcher(pem);
         if (!found.find()) {
             throw new InvalidKeySpecException("no private key found");

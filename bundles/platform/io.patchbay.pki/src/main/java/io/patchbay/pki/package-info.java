@@ -1,5 +1,5 @@
 /**
- * Private key formats and certificate generation, for the router's own bundles and tools. Only JDK
+ * PEM files, private key formats and certificates, for the router's own bundles and tools. Only JDK
  * types appear in the signatures.
  */
 @Export

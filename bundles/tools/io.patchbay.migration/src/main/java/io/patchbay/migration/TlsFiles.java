@@ -1,6 +1,6 @@
 package io.patchbay.migration;
 
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.Pem;
 
 import java.io.IOException;
 import java.nio.file.Path;

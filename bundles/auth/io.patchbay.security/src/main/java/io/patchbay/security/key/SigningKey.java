@@ -14,8 +14,8 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.util.Base64URL;
 
 import io.patchbay.json.Json;
+import io.patchbay.pki.Pem;
 import io.patchbay.spi.token.TokenAuthority;
-import io.patchbay.support.crypto.Pem;
 
 import org.bouncycastle.asn1.sec.SECNamedCurves;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;

@@ -3,7 +3,7 @@ package io.patchbay.bridge.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.support.secret.FileSecretProvider;
+import io.patchbay.net.outbound.FileSecretProvider;
 import io.patchbay.support.secret.SecretReferences;
 
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.patchbay.cluster.pki;
 
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.Pem;
 import io.patchbay.support.io.PrivateFiles;
 
 import java.io.IOException;

@@ -15,9 +15,9 @@ import io.patchbay.gateway.rest.spec.ApiResource;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
+import io.patchbay.http.spi.PathPattern;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.CorsPolicy;
-import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;

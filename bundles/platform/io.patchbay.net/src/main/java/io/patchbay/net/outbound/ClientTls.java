@@ -5,7 +5,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.Pem;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
-import io.patchbay.support.crypto.CertificateExpiry;
+import io.patchbay.pki.CertificateExpiry;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.reload.FileWatch;
 import io.patchbay.support.secret.SecretReferences;

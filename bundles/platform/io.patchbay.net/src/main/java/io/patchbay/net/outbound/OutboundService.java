@@ -12,7 +12,6 @@ import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.LiveSettings;
-import io.patchbay.support.secret.FileSecretProvider;
 import io.patchbay.support.secret.SecretReferences;
 
 import org.osgi.framework.BundleContext;

@@ -1,4 +1,4 @@
-/** PEM files, hashes, signatures and random secrets, implemented with the JDK providers. */
+/** Hashes, signatures and random secrets, implemented with the JDK providers. */
 @NullMarked
 @Export
 @Version("1.0.0")

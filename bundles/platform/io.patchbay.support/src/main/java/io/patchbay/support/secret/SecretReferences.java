@@ -257,8 +257,11 @@ public final class SecretReferences {
         }
     }
 
-    /** An empty file counts as missing, because a file is empty while it is being rewritten. */
-    static Optional<String> readFile(Path path) {
+    /**
+     * Reads the secret in a file, without surrounding whitespace. Blocks. An empty file counts as
+     * missing, because a file is empty while it is being rewritten.
+     */
+    public static Optional<String> readFile(Path path) {
         try {
             return Optional.of(Files.readString(path).strip()).filter(text -> !text.isEmpty());
         } catch (IOException e) {

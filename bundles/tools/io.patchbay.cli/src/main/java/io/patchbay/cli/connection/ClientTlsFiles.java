@@ -1,7 +1,7 @@
 package io.patchbay.cli.connection;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.Pem;
 
 import org.jspecify.annotations.Nullable;
 

@@ -9,8 +9,8 @@ import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.connection.LocalInstance;
 import io.patchbay.cli.instance.OfflineConfiguration.Component;
-import io.patchbay.support.crypto.CertificateExpiry;
-import io.patchbay.support.crypto.Pem;
+import io.patchbay.pki.CertificateExpiry;
+import io.patchbay.pki.Pem;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 /**
- * Types for bundles that serve HTTP requests: protocol upgrades, origin checks, credentials and the
- * router's cookies.
+ * Types for bundles that serve HTTP requests: path matching, error statuses, protocol upgrades,
+ * origin checks, credentials and the router's cookies.
  */
 @NullMarked
 @Export

@@ -7,7 +7,7 @@ import io.patchbay.gateway.rest.spec.ApiResource;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
-import io.patchbay.support.http.PathPattern;
+import io.patchbay.http.spi.PathPattern;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.patchbay.gateway.rest.route;
 
 import com.google.re2j.Pattern;
 
-import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.http.PathTrie;
-import io.patchbay.support.http.PathTrie.Match;
+import io.patchbay.http.spi.PathPattern;
+import io.patchbay.http.spi.PathTrie;
+import io.patchbay.http.spi.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
 
 import java.util.ArrayList;

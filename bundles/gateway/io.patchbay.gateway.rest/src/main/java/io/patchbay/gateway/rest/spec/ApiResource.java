@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.http.spi.PathPattern;
 import io.patchbay.support.http.CorsPolicy;
-import io.patchbay.support.http.PathPattern;
 
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.patchbay.gateway.rest.spec;
 
-import io.patchbay.support.http.PathPattern;
+import io.patchbay.http.spi.PathPattern;
 import io.patchbay.wamp.Uri;
 
 import java.util.List;

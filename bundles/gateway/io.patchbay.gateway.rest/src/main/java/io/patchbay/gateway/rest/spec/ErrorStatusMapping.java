@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.http.ErrorStatuses;
+import io.patchbay.http.spi.ErrorStatuses;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.RequestHandling;
-import io.patchbay.support.http.PathPattern;
+import io.patchbay.http.spi.PathPattern;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,7 +3,7 @@ package io.patchbay.management.rest.api;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.http.ErrorStatuses;
+import io.patchbay.http.spi.ErrorStatuses;
 import io.patchbay.support.http.ProblemException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

@@ -6,7 +6,7 @@ import io.patchbay.api.management.ManagementOperation.Scope;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Parameter.Kind;
 import io.patchbay.api.management.Schema;
-import io.patchbay.support.http.PathPattern;
+import io.patchbay.http.spi.PathPattern;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

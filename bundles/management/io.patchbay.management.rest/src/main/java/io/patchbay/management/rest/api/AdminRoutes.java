@@ -1,9 +1,9 @@
 package io.patchbay.management.rest.api;
 
 import io.patchbay.api.management.ManagementOperation;
-import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.http.PathTrie;
-import io.patchbay.support.http.PathTrie.Match;
+import io.patchbay.http.spi.PathPattern;
+import io.patchbay.http.spi.PathTrie;
+import io.patchbay.http.spi.PathTrie.Match;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,4 +1,6 @@
-package io.patchbay.support.http;
+package io.patchbay.http.spi;
+
+import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.patchbay.support.crypto;
+package io.patchbay.pki;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -1,6 +1,7 @@
-package io.patchbay.support.secret;
+package io.patchbay.net.outbound;
 
 import io.patchbay.api.config.SecretProvider;
+import io.patchbay.support.secret.SecretReferences;
 
 import java.nio.file.Path;
 import java.util.Optional;

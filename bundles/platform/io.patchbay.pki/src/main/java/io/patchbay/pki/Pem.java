@@ -1,6 +1,4 @@
-package io.patchbay.support.crypto;
-
-import io.patchbay.pki.PrivateKeys;
+package io.patchbay.pki;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.patchbay.support.http;
+package io.patchbay.http.spi;
 
 import java.util.Map;
 
