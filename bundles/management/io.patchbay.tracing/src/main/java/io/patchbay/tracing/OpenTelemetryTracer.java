@@ -14,9 +14,9 @@ import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.support.trace.Span;
-import io.patchbay.support.trace.TraceHeaders;
-import io.patchbay.support.trace.Tracer;
+import io.patchbay.spi.trace.Span;
+import io.patchbay.spi.trace.TraceHeaders;
+import io.patchbay.spi.trace.Tracer;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

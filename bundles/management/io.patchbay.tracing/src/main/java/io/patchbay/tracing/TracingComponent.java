@@ -5,9 +5,9 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.trace.Tracer;
+import io.patchbay.support.plugin.Tracing;
 import io.patchbay.support.reload.LiveSettings;
-import io.patchbay.support.trace.Tracer;
-import io.patchbay.support.trace.Tracing;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;

@@ -10,8 +10,8 @@ import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.support.trace.Span;
-import io.patchbay.support.trace.TraceHeaders;
+import io.patchbay.spi.trace.Span;
+import io.patchbay.spi.trace.TraceHeaders;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;

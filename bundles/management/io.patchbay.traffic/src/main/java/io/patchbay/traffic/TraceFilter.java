@@ -2,8 +2,8 @@ package io.patchbay.traffic;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.spi.traffic.TraceStep;
-import io.patchbay.support.uri.UriPatterns;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.MatchPolicy;

@@ -1,7 +1,7 @@
 package io.patchbay.net;
 
 import io.netty.channel.Channel;
-import io.patchbay.support.net.Cidr;
+import io.patchbay.spi.transport.Cidr;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -2,7 +2,7 @@ package io.patchbay.net;
 
 import static io.patchbay.api.config.SettingsBinder.require;
 
-import io.patchbay.support.net.Cidr;
+import io.patchbay.spi.transport.Cidr;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

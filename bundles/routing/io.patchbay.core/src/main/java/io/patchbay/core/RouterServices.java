@@ -13,11 +13,11 @@ import io.patchbay.core.realm.RealmTrafficView;
 import io.patchbay.core.session.PluginVetoes;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.DataHolder;
+import io.patchbay.spi.deploy.BundleAbsenceWatcher;
+import io.patchbay.spi.deploy.PendingStart;
 import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.traffic.TrafficSource;
-import io.patchbay.support.deploy.BundleAbsenceWatcher;
-import io.patchbay.support.deploy.PendingStart;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;

@@ -1,6 +1,6 @@
 package io.patchbay.migration;
 
-import io.patchbay.support.uri.UriPatterns;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.spi.management.Outcome;
-import io.patchbay.support.net.Cidr;
+import io.patchbay.spi.transport.Cidr;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.repository.RecordTransaction;
-import io.patchbay.support.net.Cidr;
+import io.patchbay.spi.transport.Cidr;
 import io.patchbay.wamp.Uri;
 
 import java.util.List;

@@ -30,7 +30,7 @@ import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.spi.management.Outcome;
 import io.patchbay.spi.realm.AuthorizerPlugins;
-import io.patchbay.support.net.Cidr;
+import io.patchbay.spi.transport.Cidr;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

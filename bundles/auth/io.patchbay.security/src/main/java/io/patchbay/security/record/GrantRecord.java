@@ -2,7 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.permission.Action;
-import io.patchbay.support.uri.UriPatterns;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;

@@ -5,7 +5,7 @@ import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.token.TokenBinding;
 import io.patchbay.spi.token.TokenKey;
-import io.patchbay.support.net.Cidr;
+import io.patchbay.spi.transport.Cidr;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

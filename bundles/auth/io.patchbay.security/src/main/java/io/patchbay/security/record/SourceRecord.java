@@ -1,7 +1,7 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.net.Cidr;
+import io.patchbay.spi.transport.Cidr;
 
 import org.jspecify.annotations.Nullable;
 

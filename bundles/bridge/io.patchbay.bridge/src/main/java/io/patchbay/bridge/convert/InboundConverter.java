@@ -14,7 +14,7 @@ import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
-import io.patchbay.support.trace.TraceHeaders;
+import io.patchbay.spi.trace.TraceHeaders;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

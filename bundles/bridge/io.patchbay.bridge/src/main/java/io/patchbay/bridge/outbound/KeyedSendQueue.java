@@ -3,7 +3,7 @@ package io.patchbay.bridge.outbound;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.support.BufferAccount;
-import io.patchbay.support.trace.Span;
+import io.patchbay.spi.trace.Span;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

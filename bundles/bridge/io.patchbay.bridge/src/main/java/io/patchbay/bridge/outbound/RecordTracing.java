@@ -2,9 +2,9 @@ package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHeader;
-import io.patchbay.support.trace.Span;
-import io.patchbay.support.trace.TraceHeaders;
-import io.patchbay.support.trace.Tracing;
+import io.patchbay.spi.trace.Span;
+import io.patchbay.spi.trace.TraceHeaders;
+import io.patchbay.support.plugin.Tracing;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

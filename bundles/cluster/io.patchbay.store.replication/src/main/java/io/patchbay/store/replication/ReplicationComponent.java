@@ -12,12 +12,12 @@ import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.deploy.BundleAbsenceWatcher;
+import io.patchbay.spi.deploy.PendingStart;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.MergeRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.store.replication.replica.DisseminationSettings;
-import io.patchbay.support.deploy.BundleAbsenceWatcher;
-import io.patchbay.support.deploy.PendingStart;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -3,9 +3,9 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.gateway.rest.spec.ApiOperation;
-import io.patchbay.support.trace.Span;
-import io.patchbay.support.trace.TraceHeaders;
-import io.patchbay.support.trace.Tracing;
+import io.patchbay.spi.trace.Span;
+import io.patchbay.spi.trace.TraceHeaders;
+import io.patchbay.support.plugin.Tracing;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,81 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
-/** Compares URI patterns. */
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Compares URI patterns, infers their match policy, and detects those that would never match. */
 public final class UriPatterns {
+    /** The wildcards of NATS, MQTT and AMQP. In WAMP, they are ordinary or invalid characters. */
+    private static final Set<String> FOREIGN_WILDCARDS = Set.of("+", ">", "#");
+
     private UriPatterns() {}
+
+    /** Returns the match policy of a URI or pattern that is given without one. */
+    public static MatchPolicy inferMatchPolicy(Uri uri) {
+        String text = uri.toString();
+        if (text.isEmpty() || text.endsWith(".")) {
+            return MatchPolicy.PREFIX;
+        }
+        return text.contains("..") || text.startsWith(".")
+                ? MatchPolicy.WILDCARD
+                : MatchPolicy.EXACT;
+    }
+
+    /**
+     * Returns what was expected instead, as a noun phrase with the correct form, or empty if the
+     * pattern can match what its author meant.
+     */
+    public static Optional<String> findMistake(Uri uri, MatchPolicy match) {
+        return findForeignWildcard(uri).or(() -> findEmptyComponent(uri, match));
+    }
+
+    /** Like {@link #findMistake}, but only for the wildcards of other protocols. */
+    public static Optional<String> findForeignWildcard(Uri uri) {
+        List<String> components = List.of(uri.toString().split("\\.", -1));
+        if (components.stream().noneMatch(UriPatterns::isForeignWildcard)) {
+            return Optional.empty();
+        }
+        String correct =
+                components.stream()
+                        .map(component -> isForeignWildcard(component) ? "" : component)
+                        .collect(Collectors.joining("."));
+        String last = components.getLast();
+        boolean isPrefix =
+                components.subList(0, components.size() - 1).stream()
+                                .noneMatch(
+                                        component ->
+                                                component.isEmpty() || isForeignWildcard(component))
+                        && !last.equals("+");
+        if (isPrefix && last.contains("*")) {
+            correct += last.substring(0, last.indexOf('*'));
+        }
+        return Optional.of(
+                "\"%s\" with match %s (*, +, > and # are not wildcards in WAMP)"
+                        .formatted(correct, isPrefix ? "prefix" : "wildcard"));
+    }
+
+    private static boolean isForeignWildcard(String component) {
+        return component.contains("*") || FOREIGN_WILDCARDS.contains(component);
+    }
+
+    private static Optional<String> findEmptyComponent(Uri uri, MatchPolicy match) {
+        String text = uri.toString();
+        boolean hasInnerGap = text.startsWith(".") || text.contains("..");
+        boolean canMatch =
+                switch (match) {
+                    case EXACT -> !hasInnerGap && !text.isEmpty() && !text.endsWith(".");
+                    case PREFIX -> !hasInnerGap;
+                    case WILDCARD -> true;
+                };
+        return canMatch
+                ? Optional.empty()
+                : Optional.of(
+                        "no empty component, or match %s (with match %s, it could never match)"
+                                .formatted(hasInnerGap ? "wildcard" : "prefix", match.wireName()));
+    }
 
     /** Returns whether the first pattern matches every URI that the second one matches. */
     public static boolean covers(MatchPolicy match, Uri uri, MatchPolicy policy, Uri pattern) {

@@ -1,4 +1,4 @@
-/** Lets the core queue one large message on many connections without copying it. */
+/** What the built-in transports share with each other and with the bundles that use them. */
 @NullMarked
 @Export
 @Version("1.0.0")

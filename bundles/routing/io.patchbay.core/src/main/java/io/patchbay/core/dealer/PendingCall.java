@@ -2,8 +2,8 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.trace.Span;
 import io.patchbay.support.memory.MemoryBudget.Use;
-import io.patchbay.support.trace.Span;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Message;

@@ -1,8 +1,8 @@
 package io.patchbay.core.session;
 
-import io.patchbay.support.trace.Span;
-import io.patchbay.support.trace.TraceHeaders;
-import io.patchbay.support.trace.Tracing;
+import io.patchbay.spi.trace.Span;
+import io.patchbay.spi.trace.TraceHeaders;
+import io.patchbay.support.plugin.Tracing;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

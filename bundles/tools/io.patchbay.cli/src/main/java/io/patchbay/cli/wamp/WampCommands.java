@@ -8,7 +8,7 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
-import io.patchbay.support.uri.UriPatterns;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.patchbay.gateway.rest.action;
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.spi.trace.TraceHeaders;
 import io.patchbay.support.http.HeaderBuilder;
-import io.patchbay.support.trace.TraceHeaders;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,8 @@
-package io.patchbay.support.trace;
+package io.patchbay.support.plugin;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.spi.trace.Span;
+import io.patchbay.spi.trace.Tracer;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

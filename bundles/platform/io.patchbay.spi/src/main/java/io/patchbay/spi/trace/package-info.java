@@ -1,8 +1,8 @@
-/** Distributed tracing: the hooks that bundles call, and W3C Trace Context propagation. */
+/** Distributed tracing: the interface of the tracer, and W3C Trace Context propagation. */
 @NullMarked
 @Export
 @Version("1.0.0")
-package io.patchbay.support.trace;
+package io.patchbay.spi.trace;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;

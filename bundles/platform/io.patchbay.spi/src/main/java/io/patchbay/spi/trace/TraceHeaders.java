@@ -1,4 +1,4 @@
-package io.patchbay.support.trace;
+package io.patchbay.spi.trace;
 
 import io.patchbay.wamp.Dict;
 

@@ -1,7 +1,6 @@
-package io.patchbay.support.deploy;
+package io.patchbay.spi.deploy;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.spi.deploy.Deployment;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;

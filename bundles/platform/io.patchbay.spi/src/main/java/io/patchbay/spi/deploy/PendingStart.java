@@ -1,6 +1,4 @@
-package io.patchbay.support.deploy;
-
-import io.patchbay.spi.deploy.Deployment;
+package io.patchbay.spi.deploy;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

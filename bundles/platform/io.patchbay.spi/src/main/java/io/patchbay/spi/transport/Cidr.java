@@ -1,4 +1,4 @@
-package io.patchbay.support.net;
+package io.patchbay.spi.transport;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,4 +1,4 @@
-package io.patchbay.support.uri;
+package io.patchbay.spi.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
