@@ -11,7 +11,7 @@ import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.crypto.RandomSecrets;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -35,7 +35,7 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.expression.InvalidExpressionException;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;

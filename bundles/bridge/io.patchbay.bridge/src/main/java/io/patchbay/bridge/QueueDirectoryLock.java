@@ -1,6 +1,6 @@
 package io.patchbay.bridge;
 
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,7 +5,7 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.slf4j.Logger;

@@ -13,7 +13,7 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.slf4j.Logger;

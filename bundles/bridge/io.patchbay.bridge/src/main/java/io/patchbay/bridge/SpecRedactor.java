@@ -4,7 +4,7 @@ import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.JsonValues;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
 

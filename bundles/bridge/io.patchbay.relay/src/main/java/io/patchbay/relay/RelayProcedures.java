@@ -15,7 +15,7 @@ import io.patchbay.api.management.Parameter;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.spi.store.Store;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Dict;
 

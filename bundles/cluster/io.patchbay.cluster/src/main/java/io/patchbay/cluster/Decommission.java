@@ -7,7 +7,7 @@ import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
 import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.support.disk.DataCatalog;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;

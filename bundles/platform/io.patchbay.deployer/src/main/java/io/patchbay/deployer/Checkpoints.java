@@ -9,7 +9,7 @@ import io.patchbay.deployer.repository.BundleRepository.Snapshot;
 import io.patchbay.deployer.repository.InvalidBundleException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,8 +9,8 @@ import io.patchbay.support.disk.CommitMark;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.disk.Range;
-import io.patchbay.support.io.PrivateFiles;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
 

@@ -7,7 +7,7 @@ import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
 

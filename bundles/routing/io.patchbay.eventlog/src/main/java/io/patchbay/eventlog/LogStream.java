@@ -5,8 +5,8 @@ import io.patchbay.journal.JournalReader;
 import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.disk.Range;
-import io.patchbay.support.io.PrivateFiles;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.InternTable;
 

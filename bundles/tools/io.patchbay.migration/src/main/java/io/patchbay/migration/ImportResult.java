@@ -3,7 +3,7 @@ package io.patchbay.migration;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.Json;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsFile;
-import io.patchbay.support.log.AuthMethodNames;
+import io.patchbay.support.spec.AuthMethodNames;
 
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.security.cache.LruMap;
 import io.patchbay.spi.transport.Cidr;
+import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.crypto.Hashes;
-import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.format.LetterCase;
 
 import java.net.InetAddress;

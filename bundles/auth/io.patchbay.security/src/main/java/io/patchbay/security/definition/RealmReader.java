@@ -19,9 +19,9 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserRecord;
-import io.patchbay.support.log.AuthMethodNames;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.support.spec.AuthMethodNames;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.patchbay.security.definition.RealmReader;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.support.crypto.Hashes;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -23,7 +23,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
-import io.patchbay.support.log.AuthMethodNames;
+import io.patchbay.support.spec.AuthMethodNames;
 import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 

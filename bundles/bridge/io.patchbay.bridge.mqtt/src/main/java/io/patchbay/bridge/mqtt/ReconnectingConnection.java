@@ -1,6 +1,6 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.support.retry.Backoff;
+import io.patchbay.support.concurrent.Backoff;
 
 import org.jspecify.annotations.Nullable;
 

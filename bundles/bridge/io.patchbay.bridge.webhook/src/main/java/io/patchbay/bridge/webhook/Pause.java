@@ -1,6 +1,6 @@
 package io.patchbay.bridge.webhook;
 
-import io.patchbay.support.retry.Backoff;
+import io.patchbay.support.concurrent.Backoff;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.disk.DataOwner;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.spec.Declaration;
 import io.patchbay.support.spec.SpecRepository;
 

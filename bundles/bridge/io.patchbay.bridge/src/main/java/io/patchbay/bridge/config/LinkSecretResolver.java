@@ -1,7 +1,7 @@
 package io.patchbay.bridge.config;
 
 import io.patchbay.bridge.support.JsonValues;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 
 import java.util.LinkedHashMap;
 import java.util.List;

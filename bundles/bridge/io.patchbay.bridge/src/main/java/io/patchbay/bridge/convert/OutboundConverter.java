@@ -15,7 +15,7 @@ import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.UrlBuilder;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;

@@ -11,9 +11,9 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.spi.deploy.UpdateCheck.Failure;
+import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
-import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,7 +6,7 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.support.retry.Backoff;
+import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeLimitException;
 

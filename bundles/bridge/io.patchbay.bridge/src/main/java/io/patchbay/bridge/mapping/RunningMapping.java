@@ -13,8 +13,8 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
-import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 

@@ -7,8 +7,8 @@ import io.patchbay.journal.RangeSet;
 import io.patchbay.support.binary.LengthPrefixed;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.disk.Range;
-import io.patchbay.support.io.PrivateFiles;
 import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;

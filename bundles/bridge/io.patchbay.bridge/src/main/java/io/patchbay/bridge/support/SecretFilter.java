@@ -1,7 +1,7 @@
 package io.patchbay.bridge.support;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
 

@@ -14,9 +14,9 @@ import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
-import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 

@@ -4,7 +4,7 @@ import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.api.outbound.ConnectOptions;
 import io.patchbay.api.outbound.ConnectionSettings;
-import io.patchbay.support.retry.Backoff;
+import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.spec.WhenAbsent;
 
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.patchbay.cluster.handshake;
 
-import io.patchbay.support.retry.Backoff;
+import io.patchbay.support.concurrent.Backoff;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;

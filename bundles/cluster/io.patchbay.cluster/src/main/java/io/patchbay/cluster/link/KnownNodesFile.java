@@ -1,7 +1,7 @@
 package io.patchbay.cluster.link;
 
 import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.patchbay.cluster.pki;
 
 import io.patchbay.pki.Pem;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

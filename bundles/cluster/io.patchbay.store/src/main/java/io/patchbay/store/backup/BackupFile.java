@@ -2,7 +2,7 @@ package io.patchbay.store.backup;
 
 import io.patchbay.spi.store.BackupSummary;
 import io.patchbay.store.file.StoredRecord;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

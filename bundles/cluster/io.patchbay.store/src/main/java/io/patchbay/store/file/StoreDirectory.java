@@ -1,6 +1,6 @@
 package io.patchbay.store.file;
 
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
 

@@ -21,7 +21,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.InFlightCounter;
 import io.patchbay.support.reload.LiveSettings;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.support.spec.SpecConfiguration;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;

@@ -3,8 +3,8 @@ package io.patchbay.gateway.outbound;
 import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.support.http.UrlBuilder;
-import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.IgnoredKeys;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.support.spec.WhenAbsent;
 import io.patchbay.wamp.Uri;
 

@@ -2,8 +2,8 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
-import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.Declaration;
+import io.patchbay.support.spec.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.patchbay.deployer.repository;
 
 import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.support.disk.Disk;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

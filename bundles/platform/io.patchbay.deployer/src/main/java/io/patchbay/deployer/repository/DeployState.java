@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.patchbay.net.outbound;
 
 import io.patchbay.api.config.SecretProvider;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 
 import java.nio.file.Path;
 import java.util.Optional;

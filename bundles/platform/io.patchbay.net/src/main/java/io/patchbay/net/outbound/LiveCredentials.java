@@ -7,7 +7,7 @@ import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.pki.CertificateExpiry;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.reload.FileWatch;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.wamp.format.LetterCase;
 
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.LiveSettings;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;

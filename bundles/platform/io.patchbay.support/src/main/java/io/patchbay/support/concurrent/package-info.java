@@ -1,4 +1,4 @@
-/** Event loops, queues and a clock that orders concurrent changes. */
+/** Event loops, queues, retry delays and a clock that orders concurrent changes. */
 @NullMarked
 @Export
 @Version("1.0.0")

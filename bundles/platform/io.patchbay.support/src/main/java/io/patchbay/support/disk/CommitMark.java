@@ -1,7 +1,5 @@
 package io.patchbay.support.disk;
 
-import io.patchbay.support.io.PrivateFiles;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

@@ -9,7 +9,6 @@ import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
-import io.patchbay.support.io.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

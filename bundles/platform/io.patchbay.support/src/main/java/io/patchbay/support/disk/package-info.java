@@ -1,4 +1,7 @@
-/** What all stored data shares: disk budgets, commit marks, damage reports and detached data. */
+/**
+ * What all stored data shares: owner-only files, disk budgets, commit marks, damage reports and
+ * detached data.
+ */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -6,7 +6,6 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.json.Json;
-import io.patchbay.support.secret.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,6 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.Units;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.LetterCase;
 

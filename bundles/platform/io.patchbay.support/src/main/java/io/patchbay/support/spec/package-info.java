@@ -1,4 +1,7 @@
-/** Parsing and storage of bridge, relay and HTTP service specifications. */
+/**
+ * Parsing, validation and storage of the documents that operators write, such as bridge
+ * specifications and realms, and their secret references.
+ */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -7,7 +7,7 @@ import io.patchbay.cli.command.Environment;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Values;
 import io.patchbay.json.Json;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
 

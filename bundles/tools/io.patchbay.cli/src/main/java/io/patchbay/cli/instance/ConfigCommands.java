@@ -5,7 +5,7 @@ import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Table;
 import io.patchbay.cli.connection.LocalInstance;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.patchbay.json.Json;
 import io.patchbay.support.http.HeaderBuilder;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.UrlBuilder;
-import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;

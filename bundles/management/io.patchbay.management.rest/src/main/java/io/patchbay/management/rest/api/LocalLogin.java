@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.session.Identity;
 import io.patchbay.support.crypto.RandomSecrets;
-import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.wamp.Dict;
 
 import org.osgi.framework.BundleContext;

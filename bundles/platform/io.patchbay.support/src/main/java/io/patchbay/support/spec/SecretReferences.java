@@ -1,4 +1,4 @@
-package io.patchbay.support.secret;
+package io.patchbay.support.spec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.patchbay.support.retry;
+package io.patchbay.support.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

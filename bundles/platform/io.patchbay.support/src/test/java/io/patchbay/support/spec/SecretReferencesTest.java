@@ -1,4 +1,4 @@
-package io.patchbay.support.secret;
+package io.patchbay.support.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,7 @@
-package io.patchbay.support.log;
+package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.log.LogThrottle;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

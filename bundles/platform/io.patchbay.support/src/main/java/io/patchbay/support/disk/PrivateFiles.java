@@ -1,4 +1,4 @@
-package io.patchbay.support.io;
+package io.patchbay.support.disk;
 
 import java.io.IOException;
 import java.nio.channels.Channels;

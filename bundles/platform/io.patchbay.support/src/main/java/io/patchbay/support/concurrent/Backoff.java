@@ -1,4 +1,4 @@
-package io.patchbay.support.retry;
+package io.patchbay.support.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;

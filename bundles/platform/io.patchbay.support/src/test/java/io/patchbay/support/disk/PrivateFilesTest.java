@@ -1,4 +1,4 @@
-package io.patchbay.support.io;
+package io.patchbay.support.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
