@@ -11,7 +11,7 @@ import io.netty.channel.epoll.Epoll;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
-import io.patchbay.testkit.HttpTransportClient;
+import io.patchbay.testsupport.HttpTransportClient;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

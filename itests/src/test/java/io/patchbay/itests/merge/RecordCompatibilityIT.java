@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.auth.AccessTokens.CodeBinding;
-import io.patchbay.api.auth.AccessTokens.Grant;
-import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.store.RealmDocuments;
 import io.patchbay.auth.oauth2.OAuthTokenIssuer;
 import io.patchbay.security.merge.SecurityMergeRule;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.token.AccessTokens.CodeBinding;
+import io.patchbay.spi.token.AccessTokens.Grant;
+import io.patchbay.spi.token.AccessTokens.TokenResponse;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.MatchPolicy;

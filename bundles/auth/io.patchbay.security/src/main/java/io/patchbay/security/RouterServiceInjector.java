@@ -2,11 +2,11 @@ package io.patchbay.security;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.spi.session.SessionTerminator;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

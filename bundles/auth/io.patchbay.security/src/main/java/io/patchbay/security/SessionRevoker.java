@@ -2,13 +2,13 @@ package io.patchbay.security;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SessionCloser;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.TokenSessionCloser;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.security.token.TokenRevoker;
+import io.patchbay.spi.session.SessionTerminator;
 
 import org.jspecify.annotations.Nullable;
 

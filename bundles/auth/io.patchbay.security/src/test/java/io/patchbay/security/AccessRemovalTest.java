@@ -2,9 +2,9 @@ package io.patchbay.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
+import io.patchbay.spi.token.AccessTokens.Grant;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

@@ -3,8 +3,6 @@ package io.patchbay.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.auth.AccessTokens.Grant;
-import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
@@ -20,6 +18,8 @@ import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
+import io.patchbay.spi.token.AccessTokens.Grant;
+import io.patchbay.spi.token.AccessTokens.TokenResponse;
 import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;

@@ -5,7 +5,6 @@ import static io.patchbay.security.SecurityHarness.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -14,6 +13,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.spi.token.AccessTokens.Grant;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;

@@ -4,7 +4,6 @@ import static io.patchbay.security.SecurityHarness.done;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Authentication;
@@ -14,6 +13,7 @@ import io.patchbay.auth.ticket.TicketScope;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
+import io.patchbay.spi.token.AccessTokens.Grant;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

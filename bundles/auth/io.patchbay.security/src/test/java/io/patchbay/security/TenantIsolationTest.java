@@ -6,12 +6,12 @@ import static io.patchbay.security.SecurityHarness.done;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.token.AccessTokens.Grant;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

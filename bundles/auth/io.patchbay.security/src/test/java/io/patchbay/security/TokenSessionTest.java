@@ -4,7 +4,6 @@ import static io.patchbay.security.SecurityHarness.done;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Authentication;
@@ -12,6 +11,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.auth.ticket.TicketScope;
 import io.patchbay.spi.realm.LoginAttempt;
+import io.patchbay.spi.token.AccessTokens.Grant;
 import io.patchbay.spi.token.FederatedLogins.Login;
 import io.patchbay.spi.token.FederatedLogins.ProviderSession;
 import io.patchbay.wamp.Dict;

@@ -3,8 +3,6 @@ package io.patchbay.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.outbound.ClientTransport;
-import io.patchbay.api.outbound.ConnectOptions;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.Connection;
@@ -16,6 +14,8 @@ import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.transport.ClientTransport;
+import io.patchbay.spi.transport.ConnectOptions;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.StubSerializer;
 

@@ -4,9 +4,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.RealmTrafficView;
@@ -17,6 +15,8 @@ import io.patchbay.spi.deploy.BundleAbsenceWatcher;
 import io.patchbay.spi.deploy.PendingStart;
 import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.spi.realm.AuthorizerPlugins;
+import io.patchbay.spi.session.EventTaps;
+import io.patchbay.spi.session.SessionTerminator;
 import io.patchbay.spi.traffic.TrafficSource;
 
 import org.osgi.framework.BundleContext;

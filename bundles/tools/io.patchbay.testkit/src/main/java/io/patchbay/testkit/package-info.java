@@ -10,8 +10,8 @@
  *   <li>Interceptors: {@link InterceptorContract}.
  *   <li>Serializers: {@link SerializerContract}, with {@link SampleValues} and {@link
  *       DiagnosticNotation}.
- *   <li>Transports: {@link TransportContract}, with {@link RecordingAcceptor}, {@link
- *       StubSerializer} and {@link HttpTransportClient}.
+ *   <li>Transports: {@link TransportContract}, with {@link RecordingAcceptor} and {@link
+ *       StubSerializer}.
  *   <li>Applications and packaged plug-ins: {@link TestRouter}, which runs a real router.
  *   <li>Users of the router's services: {@link ManualLoop} and {@link TestClient}.
  * </ul>
@@ -20,6 +20,7 @@
 @Version("1.0.0")
 @NullMarked
 package io.patchbay.testkit;
+
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;

@@ -1,11 +1,11 @@
 package io.patchbay.auth.oauth2;
 
-import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.Identity;
 import io.patchbay.spi.management.Outcome;
+import io.patchbay.spi.token.AccessTokens;
 import io.patchbay.spi.token.GrantRotation;
 import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.spi.token.TokenAuthority;

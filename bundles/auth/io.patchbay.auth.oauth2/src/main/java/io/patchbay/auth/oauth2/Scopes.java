@@ -1,6 +1,6 @@
 package io.patchbay.auth.oauth2;
 
-import io.patchbay.api.auth.AccessTokens.InvalidScopeException;
+import io.patchbay.spi.token.AccessTokens.InvalidScopeException;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.LetterCase;

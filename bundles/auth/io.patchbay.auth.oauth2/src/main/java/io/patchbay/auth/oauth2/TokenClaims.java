@@ -1,8 +1,8 @@
 package io.patchbay.auth.oauth2;
 
-import io.patchbay.api.auth.AccessTokens.CodeBinding;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.spi.token.AccessTokens.CodeBinding;
 import io.patchbay.spi.token.TokenKey;
 import io.patchbay.wamp.Uri;
 

@@ -1,7 +1,7 @@
 package io.patchbay.auth.oauth2;
 
-import io.patchbay.api.auth.AccessTokens.CodeBinding;
-import io.patchbay.api.auth.AccessTokens.TokenResponse;
+import io.patchbay.spi.token.AccessTokens.CodeBinding;
+import io.patchbay.spi.token.AccessTokens.TokenResponse;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.wamp.Uri;
 

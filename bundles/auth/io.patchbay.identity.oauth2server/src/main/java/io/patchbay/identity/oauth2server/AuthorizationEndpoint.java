@@ -1,16 +1,16 @@
 package io.patchbay.identity.oauth2server;
 
-import io.patchbay.api.auth.AccessTokens;
-import io.patchbay.api.auth.AccessTokens.AccountInfo;
-import io.patchbay.api.auth.AccessTokens.CodeBinding;
-import io.patchbay.api.auth.AccessTokens.Grant;
-import io.patchbay.api.auth.AccessTokens.InvalidScopeException;
-import io.patchbay.api.auth.AccessTokens.TokenOptions;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
+import io.patchbay.spi.token.AccessTokens;
+import io.patchbay.spi.token.AccessTokens.AccountInfo;
+import io.patchbay.spi.token.AccessTokens.CodeBinding;
+import io.patchbay.spi.token.AccessTokens.Grant;
+import io.patchbay.spi.token.AccessTokens.InvalidScopeException;
+import io.patchbay.spi.token.AccessTokens.TokenOptions;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 

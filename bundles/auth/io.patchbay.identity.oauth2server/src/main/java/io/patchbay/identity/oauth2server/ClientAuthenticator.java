@@ -2,11 +2,11 @@ package io.patchbay.identity.oauth2server;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 
-import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
+import io.patchbay.spi.token.AccessTokens;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Uri;
 

@@ -1,10 +1,10 @@
 package io.patchbay.identity.oauth2server;
 
-import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.json.Json;
+import io.patchbay.spi.token.AccessTokens;
 import io.patchbay.wamp.Uri;
 
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.patchbay.identity.oauth2server;
 
-import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.LoginEndpoints;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.spi.token.AccessTokens;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Activate;

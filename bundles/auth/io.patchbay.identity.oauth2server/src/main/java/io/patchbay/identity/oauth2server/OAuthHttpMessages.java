@@ -1,11 +1,11 @@
 package io.patchbay.identity.oauth2server;
 
-import io.patchbay.api.auth.AccessTokens.InvalidScopeException;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.Json;
+import io.patchbay.spi.token.AccessTokens.InvalidScopeException;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.WampError;
 

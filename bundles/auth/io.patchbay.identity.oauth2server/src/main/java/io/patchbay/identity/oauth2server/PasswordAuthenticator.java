@@ -1,12 +1,12 @@
 package io.patchbay.identity.oauth2server;
 
-import io.patchbay.api.auth.AccessTokens;
-import io.patchbay.api.auth.AccessTokens.AccountInfo;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
+import io.patchbay.spi.token.AccessTokens;
+import io.patchbay.spi.token.AccessTokens.AccountInfo;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;

@@ -3,16 +3,16 @@ package io.patchbay.identity.oauth2server;
 import static io.patchbay.identity.oauth2server.OAuthHttpMessages.noStoreJson;
 import static io.patchbay.identity.oauth2server.OAuthHttpMessages.parseForm;
 
-import io.patchbay.api.auth.AccessTokens;
-import io.patchbay.api.auth.AccessTokens.Grant;
-import io.patchbay.api.auth.AccessTokens.TokenOptions;
-import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.Identity;
 import io.patchbay.identity.oauth2server.ClientAuthenticator.Client;
 import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
+import io.patchbay.spi.token.AccessTokens;
+import io.patchbay.spi.token.AccessTokens.Grant;
+import io.patchbay.spi.token.AccessTokens.TokenOptions;
+import io.patchbay.spi.token.AccessTokens.TokenResponse;
 import io.patchbay.wamp.Uri;
 
 import java.util.Map;

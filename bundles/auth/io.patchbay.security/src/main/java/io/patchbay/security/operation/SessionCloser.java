@@ -2,7 +2,6 @@ package io.patchbay.security.operation;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
-import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -10,6 +9,7 @@ import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.session.SessionTerminator;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 

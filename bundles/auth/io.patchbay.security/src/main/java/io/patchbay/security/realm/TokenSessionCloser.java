@@ -4,9 +4,9 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Session;
-import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
+import io.patchbay.spi.session.SessionTerminator;
 import io.patchbay.spi.store.Change;
 import io.patchbay.wamp.WampError;
 

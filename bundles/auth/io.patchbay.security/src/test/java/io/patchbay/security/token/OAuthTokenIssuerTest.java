@@ -3,10 +3,6 @@ package io.patchbay.security.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.auth.AccessTokens.Grant;
-import io.patchbay.api.auth.AccessTokens.InvalidScopeException;
-import io.patchbay.api.auth.AccessTokens.TokenOptions;
-import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.auth.oauth2.OAuthTokenIssuer;
 import io.patchbay.security.RealmFixture;
@@ -17,6 +13,10 @@ import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.repository.SecurityRepository;
+import io.patchbay.spi.token.AccessTokens.Grant;
+import io.patchbay.spi.token.AccessTokens.InvalidScopeException;
+import io.patchbay.spi.token.AccessTokens.TokenOptions;
+import io.patchbay.spi.token.AccessTokens.TokenResponse;
 import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.wamp.Uri;
 

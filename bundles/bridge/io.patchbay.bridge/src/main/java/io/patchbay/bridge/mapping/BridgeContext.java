@@ -1,9 +1,9 @@
 package io.patchbay.bridge.mapping;
 
-import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.spi.session.EventTaps;
 
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.patchbay.bridge.outbound;
 
-import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.spi.session.EventTaps;
 import io.patchbay.wamp.Uri;
 
 /**

@@ -1,6 +1,5 @@
 package io.patchbay.bridge.outbound;
 
-import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.queue.DurableOutbox;
@@ -10,6 +9,7 @@ import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.spi.session.EventTaps;
 import io.patchbay.support.disk.Disk;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.support.memory.MemoryPolicy;

@@ -1,6 +1,5 @@
 package io.patchbay.relay.link;
 
-import io.patchbay.api.outbound.ClientTransport;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
@@ -14,6 +13,7 @@ import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.relay.spec.CryptosignKeySpec;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.spi.transport.ClientTransport;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryBudget;

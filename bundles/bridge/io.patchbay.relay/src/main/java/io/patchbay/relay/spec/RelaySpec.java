@@ -2,8 +2,8 @@ package io.patchbay.relay.spec;
 
 import static io.patchbay.support.spec.RecordBinder.require;
 
-import io.patchbay.api.outbound.ConnectOptions;
 import io.patchbay.api.outbound.ConnectionSettings;
+import io.patchbay.spi.transport.ConnectOptions;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.spec.WhenAbsent;
 

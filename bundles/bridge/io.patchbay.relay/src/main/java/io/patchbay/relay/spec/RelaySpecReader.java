@@ -4,8 +4,8 @@ import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.outbound.ConnectOptions;
 import io.patchbay.api.outbound.ConnectionSettings;
+import io.patchbay.spi.transport.ConnectOptions;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;

@@ -1,10 +1,10 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.session.EventTaps.TapHandler;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;

@@ -1,10 +1,10 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.session.EventTaps.TapHandler;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

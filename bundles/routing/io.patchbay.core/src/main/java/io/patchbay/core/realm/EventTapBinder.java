@@ -1,9 +1,9 @@
 package io.patchbay.core.realm;
 
-import io.patchbay.api.session.EventTaps;
-import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.PublishTap;
+import io.patchbay.spi.session.EventTaps;
+import io.patchbay.spi.session.EventTaps.TapHandler;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;

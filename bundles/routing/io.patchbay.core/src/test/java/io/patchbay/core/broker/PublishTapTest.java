@@ -2,10 +2,10 @@ package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
+import io.patchbay.spi.session.EventTaps;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;

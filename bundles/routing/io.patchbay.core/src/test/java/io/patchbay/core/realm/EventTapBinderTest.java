@@ -2,10 +2,10 @@ package io.patchbay.core.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.core.RouterKit;
+import io.patchbay.spi.session.EventTaps;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;

@@ -1,7 +1,5 @@
 package io.patchbay.core.relay;
 
-import io.patchbay.api.outbound.ClientTransport;
-import io.patchbay.api.outbound.ConnectOptions;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.Connection;
@@ -11,6 +9,8 @@ import io.patchbay.core.RouterKit;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.spi.transport.ClientTransport;
+import io.patchbay.spi.transport.ConnectOptions;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;

@@ -1,7 +1,7 @@
 package io.patchbay.transport.http;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.spi.transport.Subprotocol;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.patchbay.transport.http;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.serializer.BatchReader;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.spi.transport.BatchReader;
 import io.patchbay.support.memory.MemoryAccount;
 
 import org.jspecify.annotations.Nullable;

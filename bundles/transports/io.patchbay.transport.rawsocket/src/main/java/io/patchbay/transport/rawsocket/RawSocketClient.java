@@ -1,7 +1,5 @@
 package io.patchbay.transport.rawsocket;
 
-import io.patchbay.api.outbound.ClientTransport;
-import io.patchbay.api.outbound.ConnectOptions;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.Connection;
@@ -13,6 +11,8 @@ import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TransportCounters;
 import io.patchbay.net.outbound.NettyOutboundClient;
 import io.patchbay.net.outbound.Trust;
+import io.patchbay.spi.transport.ClientTransport;
+import io.patchbay.spi.transport.ConnectOptions;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

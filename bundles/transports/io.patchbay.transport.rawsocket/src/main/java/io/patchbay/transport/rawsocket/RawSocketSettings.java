@@ -2,7 +2,7 @@ package io.patchbay.transport.rawsocket;
 
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
-import io.patchbay.api.outbound.ConnectOptions;
+import io.patchbay.spi.transport.ConnectOptions;
 
 import java.time.Duration;
 

@@ -3,13 +3,13 @@ package io.patchbay.transport.rawsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.outbound.ConnectOptions;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.spi.transport.ConnectOptions;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;

@@ -1,6 +1,6 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.serializer.BatchReader;
+import io.patchbay.spi.transport.BatchReader;
 import io.patchbay.wamp.format.MalformedDocumentException;
 
 import org.jspecify.annotations.Nullable;

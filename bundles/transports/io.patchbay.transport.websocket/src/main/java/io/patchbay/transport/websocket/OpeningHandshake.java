@@ -3,8 +3,8 @@ package io.patchbay.transport.websocket;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.http.spi.OriginCheck;
+import io.patchbay.spi.transport.Subprotocol;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

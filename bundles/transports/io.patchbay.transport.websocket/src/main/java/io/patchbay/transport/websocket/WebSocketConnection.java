@@ -3,8 +3,6 @@ package io.patchbay.transport.websocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.patchbay.api.serializer.BatchWriter;
-import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.net.NettyChannels;
@@ -12,7 +10,9 @@ import io.patchbay.net.NettyConnection;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
 import io.patchbay.net.TransportCounters;
+import io.patchbay.spi.transport.BatchWriter;
 import io.patchbay.spi.transport.SharedMessage;
+import io.patchbay.spi.transport.Subprotocol;
 
 import org.jspecify.annotations.Nullable;
 

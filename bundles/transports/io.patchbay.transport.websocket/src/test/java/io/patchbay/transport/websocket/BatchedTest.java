@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.patchbay.api.serializer.BatchReader;
-import io.patchbay.api.serializer.BatchWriter;
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.spi.transport.BatchReader;
+import io.patchbay.spi.transport.BatchWriter;
 import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Test;

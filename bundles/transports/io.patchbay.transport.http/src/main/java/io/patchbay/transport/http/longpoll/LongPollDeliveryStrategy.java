@@ -5,7 +5,7 @@ import static io.patchbay.api.config.SettingsBinder.require;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsFile;
-import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.spi.transport.Subprotocol;
 import io.patchbay.transport.http.DeliveryStrategy;
 import io.patchbay.transport.http.EndpointSettings;
 import io.patchbay.transport.http.ReceiveRequest;

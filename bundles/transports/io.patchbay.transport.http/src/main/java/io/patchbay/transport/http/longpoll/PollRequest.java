@@ -1,8 +1,8 @@
 package io.patchbay.transport.http.longpoll;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.serializer.BatchWriter;
-import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.spi.transport.BatchWriter;
+import io.patchbay.spi.transport.Subprotocol;
 import io.patchbay.transport.http.DeliveryStrategy.ReceiveContext;
 import io.patchbay.transport.http.ReceiveRequest;
 import io.patchbay.transport.http.ResponseStream;

@@ -4,7 +4,7 @@ import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsFile;
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.spi.transport.Subprotocol;
 import io.patchbay.transport.http.DeliveryStrategy;
 import io.patchbay.transport.http.EndpointSettings;
 import io.patchbay.transport.http.ReceiveRequest;

@@ -1,7 +1,7 @@
 package io.patchbay.transport.http.longpoll;
 
-import io.patchbay.testkit.HttpTransportClient;
-import io.patchbay.testkit.RawHttpConnection.Response;
+import io.patchbay.testsupport.HttpTransportClient;
+import io.patchbay.testsupport.RawHttpConnection.Response;
 
 import java.io.IOException;
 import java.net.SocketAddress;

@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.spi.transport.SharingConnection;
-import io.patchbay.testkit.HttpTransportClient;
-import io.patchbay.testkit.RawHttpConnection;
-import io.patchbay.testkit.RawHttpConnection.Response;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
+import io.patchbay.testsupport.HttpTransportClient;
+import io.patchbay.testsupport.RawHttpConnection;
+import io.patchbay.testsupport.RawHttpConnection.Response;
 import io.patchbay.testsupport.StubSharedMessage;
 
 import org.junit.jupiter.api.AfterEach;

@@ -2,8 +2,8 @@ package io.patchbay.transport.http.sse;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.patchbay.testkit.HttpTransportClient;
-import io.patchbay.testkit.RawHttpConnection.Response;
+import io.patchbay.testsupport.HttpTransportClient;
+import io.patchbay.testsupport.RawHttpConnection.Response;
 
 import java.io.IOException;
 import java.net.SocketAddress;

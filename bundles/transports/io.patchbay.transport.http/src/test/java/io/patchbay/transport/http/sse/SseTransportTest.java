@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
-import io.patchbay.testkit.HttpTransportClient;
-import io.patchbay.testkit.RawHttpConnection;
 import io.patchbay.testkit.TransportContract;
+import io.patchbay.testsupport.HttpTransportClient;
+import io.patchbay.testsupport.RawHttpConnection;
 
 import java.io.IOException;
 import java.net.SocketAddress;

@@ -1,4 +1,4 @@
-package io.patchbay.api.serializer;
+package io.patchbay.spi.transport;
 
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;

@@ -1,4 +1,4 @@
-package io.patchbay.api.auth;
+package io.patchbay.spi.token;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Uri;

@@ -1,5 +1,7 @@
-package io.patchbay.api.session;
+package io.patchbay.spi.session;
 
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;

@@ -1,5 +1,6 @@
-package io.patchbay.api.outbound;
+package io.patchbay.spi.transport;
 
+import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;

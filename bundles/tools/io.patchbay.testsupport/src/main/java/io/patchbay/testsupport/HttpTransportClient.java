@@ -1,10 +1,11 @@
-package io.patchbay.testkit;
+package io.patchbay.testsupport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.patchbay.testkit.RawHttpConnection.Response;
+import io.patchbay.testkit.TransportContract;
+import io.patchbay.testsupport.RawHttpConnection.Response;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.patchbay.testkit;
+package io.patchbay.testsupport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,4 +1,4 @@
-package io.patchbay.api.serializer;
+package io.patchbay.spi.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

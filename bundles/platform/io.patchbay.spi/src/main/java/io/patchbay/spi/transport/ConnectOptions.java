@@ -1,4 +1,4 @@
-package io.patchbay.api.outbound;
+package io.patchbay.spi.transport;
 
 import java.time.Duration;
 import java.util.List;

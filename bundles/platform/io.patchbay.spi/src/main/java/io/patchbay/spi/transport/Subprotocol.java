@@ -1,4 +1,6 @@
-package io.patchbay.api.serializer;
+package io.patchbay.spi.transport;
+
+import io.patchbay.api.serializer.Serializer;
 
 import java.util.Collection;
 import java.util.List;
