@@ -12,6 +12,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -134,7 +135,7 @@ class PerUserGrantTest {
 
     @Test
     void addedUserOwnsNameSinceCreationOnlyIfPredecessorIsKnown() {
-        Session admin = node.open(REALM, Identity.AUTH_CALLER);
+        Session admin = node.open(REALM, RealmDirectory.AUTH_CALLER);
         long start = System.currentTimeMillis();
         node.call(admin, "user.delete", Map.of("username", "ann")).orElseThrow();
         for (String name : List.of("ann", "new")) {

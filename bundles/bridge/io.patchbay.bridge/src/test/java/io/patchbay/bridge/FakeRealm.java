@@ -4,8 +4,6 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -145,16 +143,6 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     public ListenerRegistration watch(RealmListener listener) {
         listener.opened(Uri.of(NAME));
         return () -> {};
-    }
-
-    @Override
-    public Optional<RawSession> open(
-            Uri realm,
-            Identity identity,
-            Dict roles,
-            EventLoopExecutor loop,
-            RawSessionHandler client) {
-        throw new UnsupportedOperationException();
     }
 
     @Override

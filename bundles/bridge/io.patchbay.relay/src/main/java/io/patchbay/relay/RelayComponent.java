@@ -6,12 +6,12 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.api.session.LocalSessions;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RelayCounters;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.session.RawSessions;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.transport.ClientTransport;
 import io.patchbay.support.metrics.ScopedSink;
@@ -76,7 +76,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
     public RelayComponent(
             BundleContext bundle,
             Map<String, Object> properties,
-            @Reference LocalSessions sessions,
+            @Reference RawSessions sessions,
             @Reference ClientTransport transport,
             @Reference Outbound outbound,
             @Reference Store store) {

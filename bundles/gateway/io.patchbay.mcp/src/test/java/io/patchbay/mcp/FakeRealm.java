@@ -7,8 +7,6 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -143,16 +141,6 @@ final class FakeRealm implements LocalSessions {
 
     @Override
     public Optional<LocalSession> open(Uri realm, Identity identity) {
-        throw new AssertionError("a session without a login");
-    }
-
-    @Override
-    public Optional<RawSession> open(
-            Uri realm,
-            Identity identity,
-            Dict roles,
-            EventLoopExecutor requested,
-            RawSessionHandler handler) {
         throw new AssertionError("a session without a login");
     }
 

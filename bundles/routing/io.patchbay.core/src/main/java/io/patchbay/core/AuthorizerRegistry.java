@@ -118,7 +118,7 @@ final class AuthorizerRegistry {
     private static Decision allowOnlyRepair(Session session, Uri uri) {
         boolean isInternal =
                 uri.isReserved() && Identity.TRUSTED.equals(session.identity().authrole());
-        boolean callsAuthenticator = session.identity().equals(Identity.AUTH_CALLER);
+        boolean callsAuthenticator = session.identity().equals(RealmDirectory.AUTH_CALLER);
         boolean managesBundles =
                 session.realm().equals(RealmDirectory.MASTER) && uri.startsWith(BUNDLE_PROCEDURES);
         return isInternal || callsAuthenticator || managesBundles

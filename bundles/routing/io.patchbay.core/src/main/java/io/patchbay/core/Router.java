@@ -6,7 +6,6 @@ import io.patchbay.api.intercept.Interceptor;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.cluster.PeerNodes;
@@ -415,7 +414,7 @@ public final class Router {
         return handover.holders();
     }
 
-    LocalSessions newLocalSessions() {
+    LocalRealmSessions newLocalSessions() {
         return new LocalRealmSessions(realms, handshakeService, context, localLoop);
     }
 

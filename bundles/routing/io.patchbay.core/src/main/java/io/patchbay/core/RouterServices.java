@@ -16,6 +16,7 @@ import io.patchbay.spi.deploy.PendingStart;
 import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.session.EventTaps;
+import io.patchbay.spi.session.RawSessions;
 import io.patchbay.spi.session.SessionTerminator;
 import io.patchbay.spi.traffic.TrafficSource;
 
@@ -83,7 +84,9 @@ public final class RouterServices {
         this.taps =
                 bundle.registerService(EventTaps.class, router.realms().taps(), new Hashtable<>());
         register(ManagementProcedures.class, new RoutingProcedures(router.realms()));
-        register(LocalSessions.class, router.newLocalSessions());
+        var sessions = router.newLocalSessions();
+        register(LocalSessions.class, sessions);
+        register(RawSessions.class, sessions);
         register(ClusterProtocol.class, router.newRoutingProtocol());
         register(ConnectionAcceptor.class, router.connections());
     }

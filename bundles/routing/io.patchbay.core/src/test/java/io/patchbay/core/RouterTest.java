@@ -601,7 +601,7 @@ class RouterTest {
 
         var error =
                 router.newLocalSessions()
-                        .open(Uri.of(RouterKit.REALM), Identity.AUTH_CALLER)
+                        .open(Uri.of(RouterKit.REALM), RealmDirectory.AUTH_CALLER)
                         .orElseThrow()
                         .call(Uri.of("com.example.authenticate"), Dict.EMPTY, Payload.EMPTY)
                         .handle((id, failure) -> (WampException) WampException.unwrap(failure))

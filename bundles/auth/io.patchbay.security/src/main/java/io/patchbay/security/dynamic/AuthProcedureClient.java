@@ -3,11 +3,11 @@ package io.patchbay.security.dynamic;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.support.log.LogThrottle;
@@ -192,7 +192,7 @@ public final class AuthProcedureClient {
             sessionsByRealm.computeIfPresent(realm, (uri, known) -> known.isOpen() ? known : null);
             if (!sessionsByRealm.containsKey(realm)) {
                 localSessions
-                        .open(realm, Identity.AUTH_CALLER)
+                        .open(realm, RealmDirectory.AUTH_CALLER)
                         .ifPresent(opened -> sessionsByRealm.put(realm, opened));
             }
             return sessionsByRealm.get(realm);

@@ -3,9 +3,6 @@ package io.patchbay.relay.link;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -13,6 +10,9 @@ import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.relay.spec.CryptosignKeySpec;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.spi.session.RawSession;
+import io.patchbay.spi.session.RawSessionHandler;
+import io.patchbay.spi.session.RawSessions;
 import io.patchbay.spi.transport.ClientTransport;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
@@ -96,7 +96,7 @@ public final class RealmLink {
      * @param worker the executor for blocking work such as reading files
      */
     public record Context(
-            LocalSessions sessions,
+            RawSessions sessions,
             ClientTransport transport,
             Supplier<@Nullable Serializer> serializer,
             String agent,
@@ -296,7 +296,7 @@ public final class RealmLink {
         String authid = "relay." + relay.name();
         var identity = new Identity(authid, Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
         Dict roles = Dict.of(RemoteSession.ROLES);
-        LocalSessions sessions = context.sessions();
+        RawSessions sessions = context.sessions();
         RawSession opened =
                 sessions.open(realm.uri(), identity, roles, loop, new LocalHandler()).orElse(null);
         localSession = opened;

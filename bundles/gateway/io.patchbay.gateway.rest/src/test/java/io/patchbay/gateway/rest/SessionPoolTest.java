@@ -8,8 +8,6 @@ import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -59,16 +57,6 @@ class SessionPoolTest {
 
         @Override
         public Optional<LocalSession> open(Uri realm, Identity identity) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<RawSession> open(
-                Uri realm,
-                Identity identity,
-                Dict roles,
-                EventLoopExecutor loop,
-                RawSessionHandler client) {
             return Optional.empty();
         }
 

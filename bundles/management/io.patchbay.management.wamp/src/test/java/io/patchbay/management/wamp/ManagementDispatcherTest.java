@@ -21,8 +21,6 @@ import io.patchbay.api.management.Parameter;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -70,16 +68,6 @@ class ManagementDispatcherTest {
 
         @Override
         public Optional<LocalSession> open(Uri realm, Identity identity) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<RawSession> open(
-                Uri realm,
-                Identity identity,
-                Dict roles,
-                EventLoopExecutor loop,
-                RawSessionHandler client) {
             return Optional.empty();
         }
 

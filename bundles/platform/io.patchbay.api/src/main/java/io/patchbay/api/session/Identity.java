@@ -31,10 +31,6 @@ public record Identity(
     /** The unrestricted role of the router's internal sessions. Clients cannot request it. */
     public static final String TRUSTED = "patchbay.trusted";
 
-    /** The identity with which the router calls dynamic authenticators and authorizers. */
-    public static final Identity AUTH_CALLER =
-            new Identity("patchbay", TRUSTED, "local", "static", Dict.EMPTY);
-
     /**
      * The {@code authprovider} of users stored in the realm, whose permissions follow their current
      * user record.

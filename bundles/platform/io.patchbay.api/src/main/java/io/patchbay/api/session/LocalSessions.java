@@ -27,19 +27,6 @@ public interface LocalSessions {
     Optional<LocalSession> open(Uri realm, Identity identity);
 
     /**
-     * Opens a message-level session with the given identity, or returns empty if the realm does not
-     * exist. Must be called on {@code loop}, which must be a transport event loop.
-     *
-     * @param roles the client's roles and features, as in {@code HELLO.Details.roles}
-     */
-    Optional<RawSession> open(
-            Uri realm,
-            Identity identity,
-            Dict roles,
-            EventLoopExecutor loop,
-            RawSessionHandler handler);
-
-    /**
      * Opens a session for a client that does not use a WAMP transport, such as an HTTP client. The
      * client is authenticated, throttled and counted like any other.
      *

@@ -1,7 +1,9 @@
 package io.patchbay.spi.realm;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ConsumerType;
@@ -21,6 +23,10 @@ import java.util.concurrent.CompletionStage;
 public interface RealmDirectory {
     /** The master realm, from which the other realms are managed. */
     Uri MASTER = Uri.of("com.leapsight.bondy");
+
+    /** The identity with which the router calls dynamic authenticators and authorizers. */
+    Identity AUTH_CALLER =
+            new Identity("patchbay", Identity.TRUSTED, "local", "static", Dict.EMPTY);
 
     /** Returns whether a name is the alias of the master realm, which no realm may have. */
     static boolean isMasterAlias(String name) {

@@ -44,7 +44,7 @@ public final class CodecCache {
      * Returns the shared reader for payloads in the given format. It can process one payload at a
      * time.
      */
-    public ValueReader reader(Format format) {
+    private ValueReader reader(Format format) {
         for (int i = 0; i < readers.size(); i++) {
             CachedReader cached = readers.get(i).get();
             if (cached != null && cached.format == format) {

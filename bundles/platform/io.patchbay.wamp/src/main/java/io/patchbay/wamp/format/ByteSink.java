@@ -99,7 +99,7 @@ public final class ByteSink {
     }
 
     /** Writes the string if it is ASCII; otherwise writes nothing and returns {@code false}. */
-    public boolean putAscii(String text) {
+    boolean putAscii(String text) {
         int count = text.length();
         byte[] target = ensureWritable(count);
         for (int i = 0; i < count; i++) {

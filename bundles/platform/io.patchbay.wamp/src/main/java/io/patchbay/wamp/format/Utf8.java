@@ -35,7 +35,7 @@ public final class Utf8 {
     /**
      * Returns the index of the first non-ASCII byte in [from, to), or {@code to} if there is none.
      */
-    public static int firstNonAscii(byte[] data, int from, int to) {
+    static int firstNonAscii(byte[] data, int from, int to) {
         int i = from;
         while (i <= to - 32 && (orFourWords(data, i) & HIGH_BITS) == 0) {
             i += 32;

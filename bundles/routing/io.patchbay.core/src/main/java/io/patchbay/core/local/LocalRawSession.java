@@ -1,11 +1,11 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.spi.session.RawSession;
+import io.patchbay.spi.session.RawSessionHandler;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

@@ -4,8 +4,6 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
@@ -16,6 +14,9 @@ import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.spi.session.RawSession;
+import io.patchbay.spi.session.RawSessionHandler;
+import io.patchbay.spi.session.RawSessions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
@@ -31,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Opens in-process sessions, on a shared event loop unless another is specified. Thread-safe. */
-public final class LocalRealmSessions implements LocalSessions {
+public final class LocalRealmSessions implements LocalSessions, RawSessions {
     private static final ConnectionInfo CONNECTION =
             new ConnectionInfo(
                     ConnectionInfo.LOCAL,

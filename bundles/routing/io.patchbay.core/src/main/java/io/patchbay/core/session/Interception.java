@@ -4,11 +4,11 @@ import io.patchbay.api.intercept.InterceptedMessage;
 import io.patchbay.api.intercept.Interceptor;
 import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Verdict;
-import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.intercept.InterceptorTable;
 import io.patchbay.core.intercept.InterceptorTable.Entry;
 import io.patchbay.core.runtime.ErrorTextLimit;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
@@ -64,7 +64,7 @@ public record Interception(RouterSession session, MessageKind kind, Uri uri, Lis
         }
         List<Entry> chain = table.chainOf(kind, session.realm(), uri);
         // The calls of authenticators contain secrets, and their failure counts as a wrong one.
-        return chain.isEmpty() || session.identity().equals(Identity.AUTH_CALLER)
+        return chain.isEmpty() || session.identity().equals(RealmDirectory.AUTH_CALLER)
                 ? null
                 : new Interception(session, kind, uri, chain);
     }

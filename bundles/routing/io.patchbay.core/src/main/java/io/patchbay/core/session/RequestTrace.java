@@ -1,7 +1,7 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.session.Identity;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TraceStep.Kind;
@@ -60,7 +60,7 @@ public final class RequestTrace {
     private static boolean mayCarryCredentials(RouterSession sender, @Nullable Uri uri) {
         return (uri != null && uri.isReserved())
                 || (sender.isTrusted()
-                        && sender.identity().authid().equals(Identity.AUTH_CALLER.authid()));
+                        && sender.identity().authid().equals(RealmDirectory.AUTH_CALLER.authid()));
     }
 
     /** Continues the trace of an event from another node; see {@link #addTo}. */

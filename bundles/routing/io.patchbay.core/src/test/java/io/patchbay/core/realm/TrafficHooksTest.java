@@ -13,6 +13,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.spi.traffic.SessionCounters.Measure;
 import io.patchbay.spi.traffic.TraceStep;
@@ -223,7 +224,7 @@ class TrafficHooksTest {
         TestClient client = first.join();
         TestClient authenticator = second.join();
         authenticator.register("app.authenticate");
-        var router = first.localSessions().open(REALM, Identity.AUTH_CALLER).orElseThrow();
+        var router = first.localSessions().open(REALM, RealmDirectory.AUTH_CALLER).orElseThrow();
         startTracing();
 
         client.call("bondy.user.add", "secret");

@@ -14,6 +14,7 @@ import io.patchbay.core.RouterKit;
 import io.patchbay.core.intercept.TestInterceptor;
 import io.patchbay.core.realm.RealmTrafficView;
 import io.patchbay.spi.deploy.RequiredPlugin;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TrafficMonitor;
 import io.patchbay.testkit.TestClient;
@@ -362,7 +363,7 @@ class InterceptionTest {
         client.publish(NAME, "text");
         client.call("other", "text");
         try (LocalSession router =
-                origin.localSessions().open(REALM, Identity.AUTH_CALLER).orElseThrow()) {
+                origin.localSessions().open(REALM, RealmDirectory.AUTH_CALLER).orElseThrow()) {
             router.call(URI, Dict.EMPTY, Payload.of("secret"));
             assertThat(argumentsOf(callee)).containsExactly("text", "secret");
         }

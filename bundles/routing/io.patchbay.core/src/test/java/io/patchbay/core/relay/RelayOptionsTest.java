@@ -5,12 +5,12 @@ import static io.patchbay.core.relay.RelayFixture.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.client.WampClient;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.session.RawSession;
+import io.patchbay.spi.session.RawSessionHandler;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

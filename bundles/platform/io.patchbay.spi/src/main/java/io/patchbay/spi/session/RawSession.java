@@ -1,5 +1,6 @@
-package io.patchbay.api.session;
+package io.patchbay.spi.session;
 
+import io.patchbay.api.session.Session;
 import io.patchbay.wamp.Message;
 
 import org.osgi.annotation.versioning.ProviderType;

@@ -1,4 +1,4 @@
-package io.patchbay.api.session;
+package io.patchbay.spi.session;
 
 import io.patchbay.wamp.Message;
 
