@@ -78,6 +78,7 @@ public final class Payload implements HeapSized {
         return count == 0 ? EMPTY : new Payload(null, EMPTY.bytes, 0, 0, count, args, kwargs);
     }
 
+    /** Creates a payload of positional arguments; see {@link #of(List, Map)} for their types. */
     public static Payload of(Object... args) {
         return of(Arrays.asList(args), Map.of());
     }
@@ -135,7 +136,8 @@ public final class Payload implements HeapSized {
      * Returns the positional arguments of a small payload, or an empty list. An encoded payload is
      * decoded on every call, and no account is charged; see {@link #decode(DecodeBudget)}.
      *
-     * @throws DecodeLimitException if the values need 1 MiB more than twice their encoding
+     * @throws DecodeLimitException if the values need more memory than twice their encoded size
+     *     plus 1 MiB
      */
     public List<Object> args() {
         return decodeSmall().args();

@@ -27,7 +27,7 @@ public interface AuthExchange {
 
     /**
      * Handles the client's AUTHENTICATE message. Called once after each challenge and at no other
-     * time.
+     * time. An exchange that yields a challenge must override this method.
      */
     default CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
         throw new IllegalStateException("AUTHENTICATE received without a preceding CHALLENGE");

@@ -52,8 +52,9 @@ public interface Principal {
     }
 
     /**
-     * Returns whether a dynamic authenticator decides on this client. For {@code anonymous} and
-     * {@code tls}, it has already accepted the client as {@link #identity}.
+     * Returns whether a dynamic authenticator, which is a WAMP procedure, decides on this client.
+     * For {@code anonymous} and {@code tls}, it has already accepted the client as {@link
+     * #identity}.
      */
     default boolean isDynamic() {
         return false;

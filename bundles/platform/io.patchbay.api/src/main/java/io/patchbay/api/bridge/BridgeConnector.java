@@ -17,6 +17,10 @@ import java.util.concurrent.TimeUnit;
  * <p>A connector only converts between {@link BridgeRecord}s and the broker's protocol. Queuing,
  * retries and delivery policy are implemented by the bridge bundle.
  *
+ * <p>A <em>link</em> is a configured connection to one broker. A <em>mapping</em> is a rule that
+ * uses a link, either <em>outbound</em>, to send events to the broker, or <em>inbound</em>, to
+ * consume its records. Only {@link #open} must be implemented.
+ *
  * <p>The bridge calls a connector on dedicated threads, with its bundle's class loader as the
  * context class loader. It interrupts and abandons a call that exceeds {@code connector.timeout},
  * or five seconds while the link is closing.
@@ -119,8 +123,8 @@ public interface BridgeConnector {
     }
 
     /**
-     * Returns the records of the settings and options. The result must be constant. The default
-     * accepts all keys.
+     * Returns the Java records that declare the settings and options. The result must be constant.
+     * The default accepts all keys.
      */
     default SettingTypes settingTypes() {
         return new SettingTypes(
@@ -128,9 +132,10 @@ public interface BridgeConnector {
     }
 
     /**
-     * Checks what the {@linkplain SettingTypes#link record} of a link cannot, without connecting,
-     * so that an invalid change is rejected before it replaces a working link. Keys that neither
-     * reads are rejected as unknown. Called from any thread; may read local files.
+     * Checks the settings of a link beyond the constraints of its {@linkplain SettingTypes#link
+     * settings record}, without connecting, so that an invalid change is rejected before it
+     * replaces a working link. Keys that neither the record nor this method reads are rejected as
+     * unknown. Called from any thread; may read local files.
      *
      * @throws ConfigException if a setting is invalid
      */

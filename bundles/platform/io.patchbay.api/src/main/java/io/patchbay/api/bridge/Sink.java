@@ -19,8 +19,9 @@ public interface Sink extends AutoCloseable {
     /**
      * Sends a record. The stage may complete on any thread. It must not yield {@link
      * SendResult#ACCEPTED} until the broker has taken responsibility for the record, because the
-     * bridge then discards it. Records with any other result, or with none before {@link #close},
-     * are retained so that they can be sent again.
+     * bridge then discards it. A {@linkplain SendResult#rejected rejected} record becomes a dead
+     * letter. Records with any other result, or with none before {@link #close}, are retained so
+     * that they can be sent again.
      *
      * <p>A failed stage or a thrown exception is treated as {@link SendResult.Retry}, except that
      * {@link io.patchbay.wamp.InvalidOptionException} is treated as {@link SendResult.Rejected}.

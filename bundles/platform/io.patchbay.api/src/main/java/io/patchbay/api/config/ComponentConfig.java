@@ -77,7 +77,8 @@ public final class ComponentConfig {
 
     /**
      * Like {@link #load}, for a {@code .cfg} file. Also rejects a <code>${NAME}</code> placeholder
-     * that does not name a system property, because File Install replaces it with an empty string.
+     * that does not name a system property, because Felix File Install, which loads these files in
+     * the router, replaces it with an empty string.
      */
     public static Map<String, String> loadCfg(Path file) {
         Map<String, String> values = load(file);

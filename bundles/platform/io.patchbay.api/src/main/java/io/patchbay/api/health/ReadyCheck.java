@@ -15,12 +15,16 @@ import java.util.function.Supplier;
 @ConsumerType
 public interface ReadyCheck extends Supplier<Optional<String>> {
     /**
-     * Service property of the checks that must pass before an event published on this node reaches
-     * all its destinations. Inbound bridge mappings wait for these checks at startup.
+     * The service property, as {@code key=value}, of the checks that must pass before an event
+     * published on this node reaches all its destinations. Inbound bridge mappings wait for these
+     * checks at startup.
      */
     String ROUTING = "patchbay.ready=routing";
 
-    /** Returns a description of the unmet condition for operators, or empty when ready. */
+    /**
+     * Returns a description of the unmet condition for operators, or empty when ready. Called from
+     * any thread, including event loops; must not block.
+     */
     Optional<String> unmetCondition();
 
     @Override

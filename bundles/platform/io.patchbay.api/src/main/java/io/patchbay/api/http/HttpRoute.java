@@ -5,8 +5,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Handles the requests for one path, regardless of host. Register it as an OSGi service with the
- * {@link #LISTENER} property. A listener is open while at least one route is mounted on it.
+ * Handles the requests for one path, regardless of host. The router does not authenticate them.
+ * Register it as an OSGi service with the {@link #LISTENER} property. A listener is open while at
+ * least one route is mounted on it.
  */
 @ConsumerType
 public interface HttpRoute extends HttpHandler {

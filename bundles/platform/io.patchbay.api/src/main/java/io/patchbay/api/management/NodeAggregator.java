@@ -7,8 +7,9 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /**
- * Runs on the called node, and makes one operation of the calls on several nodes. A {@link
- * io.patchbay.api.session.WampException} that a method throws is sent to the caller.
+ * Splits a management call among the nodes of a cluster and merges their results. Runs on the node
+ * that received the call. A {@link io.patchbay.api.session.WampException} that a method throws is
+ * sent to the caller.
  */
 @ConsumerType
 @FunctionalInterface
@@ -17,7 +18,7 @@ public interface NodeAggregator {
     /** Returns {@link NodeResults#rows}. */
     NodeAggregator ROWS = (call, results) -> results.rows();
 
-    /** For a subject that only one node has: the first result is complete, and the others fail. */
+    /** Returns the first result, for data that only one node has. The other nodes fail. */
     NodeAggregator FIRST =
             new NodeAggregator() {
                 @Override

@@ -8,7 +8,10 @@ import java.util.Arrays;
 /** An OSGi service that provides metrics on each scrape. Must be thread-safe. */
 @ConsumerType
 public interface MetricSource {
-    /** Reports the current value of each metric to the sink. */
+    /**
+     * Reports the current value of each metric to the sink, which is valid only during this call. A
+     * source that blocks delays the whole scrape.
+     */
     void collect(Sink sink);
 
     /**

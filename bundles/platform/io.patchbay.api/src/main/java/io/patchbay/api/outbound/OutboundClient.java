@@ -21,8 +21,9 @@ import javax.net.ssl.SSLContext;
  * token. An {@linkplain ClientRequest#isRetryable idempotent} request is also repeated if a pooled
  * connection was stale. The names of response headers are in lower case.
  *
- * <p>Methods that return a future do not block. Its callbacks may run on an event loop and must not
- * block either. It fails with an {@link OutboundException}, and canceling it aborts the request.
+ * <p>Methods that return a future do not block. The callbacks of the future may run on an event
+ * loop and must not block either. It fails with an {@link OutboundException}, and canceling it
+ * aborts the request.
  */
 @ProviderType
 public interface OutboundClient extends AutoCloseable {

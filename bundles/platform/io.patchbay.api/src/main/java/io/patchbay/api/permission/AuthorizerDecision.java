@@ -1,6 +1,10 @@
 package io.patchbay.api.permission;
 
-/** The decision of the dynamic authorizers on one {@link AuthorizationRequest}. */
+/**
+ * The decision of the dynamic authorizers on one {@link AuthorizationRequest}. Dynamic authorizers
+ * are WAMP procedures that a realm's configuration names; a plug-in implements {@code
+ * io.patchbay.api.access.Authorizer} instead.
+ */
 public enum AuthorizerDecision {
     ALLOW,
     /** The request is allowed, and its caller or publisher is to be disclosed. */

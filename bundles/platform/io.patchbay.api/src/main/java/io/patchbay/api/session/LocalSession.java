@@ -16,9 +16,9 @@ import java.util.function.BooleanSupplier;
 /**
  * An in-process client session, which is authorized, routed and counted like any other session.
  *
- * <p>All methods are thread-safe and non-blocking. Stages complete on the session's thread.
- * Handlers run sequentially on that thread and must not block. If the router rejects a request, its
- * stage fails with {@link WampException}.
+ * <p>No method blocks, and all are thread-safe unless noted otherwise. Stages complete on the
+ * session's thread, which is an event loop. Handlers run sequentially on that thread and must not
+ * block. If the router rejects a request, its stage fails with {@link WampException}.
  */
 @ProviderType
 public interface LocalSession extends Session, AutoCloseable {

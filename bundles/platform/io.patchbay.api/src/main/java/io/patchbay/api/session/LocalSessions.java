@@ -23,7 +23,11 @@ public interface LocalSessions {
      */
     String DEDICATED = "x_dedicated";
 
-    /** Opens a session with the given identity, or returns empty if the realm does not exist. */
+    /**
+     * Opens a session with the given identity, or returns empty if the realm does not exist. No
+     * credentials are checked. The role {@link Identity#TRUSTED} needs no grants. Use {@link
+     * #watch} to open the session whenever the realm becomes available.
+     */
     Optional<LocalSession> open(Uri realm, Identity identity);
 
     /**

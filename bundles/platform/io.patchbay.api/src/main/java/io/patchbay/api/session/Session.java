@@ -12,8 +12,8 @@ import io.patchbay.wamp.format.DecodeBudget;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A read-only view of an established session. All properties except the permissions are constant.
- * Thread-safe.
+ * A read-only view of an established session. Only the permissions and the {@link
+ * Identity#authentication} change. Thread-safe.
  */
 @ProviderType
 public interface Session {

@@ -31,6 +31,7 @@ public final class WampException extends RuntimeException {
     private final transient Uri error;
     private final transient Payload payload;
 
+    /** Creates an error with which a handler can fail its stage. */
     public WampException(Uri error, Payload payload) {
         super(error.toString());
         this.error = error;

@@ -78,7 +78,8 @@ public interface Connection {
 
     /**
      * Charges data derived from the peer's messages to the memory budget for unauthenticated peers,
-     * until the connection is trusted or closed. Does nothing on a trusted connection.
+     * until {@link #markAuthenticated} is called or the connection closes. Does nothing while the
+     * peer is authenticated.
      *
      * @return false if the transport is closing the connection for lack of memory; the caller must
      *     drop the data

@@ -66,6 +66,7 @@ public final class ByteSink {
         EncodeBudget.releaseCurrent(old);
     }
 
+    /** Writes the low 8 bits of the value. */
     public void put(int value) {
         ensureWritable(1)[length++] = (byte) value;
     }
@@ -86,6 +87,7 @@ public final class ByteSink {
         length += 8;
     }
 
+    /** Writes the low 8 bits of the tag, followed by the eight bytes of the value. */
     public void put(int tag, long value) {
         byte[] target = ensureWritable(9);
         target[length] = (byte) tag;
