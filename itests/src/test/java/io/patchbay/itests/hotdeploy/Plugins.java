@@ -48,8 +48,6 @@ final class Plugins {
      */
     private static final List<WeakReference<ClassLoader>> REMOVED_LOADERS = new ArrayList<>();
 
-    private static final List<String> IGNORED_LOADERS = new ArrayList<>();
-
     private static int updates;
 
     private final BundleContext context;
@@ -155,19 +153,7 @@ final class Plugins {
                 .map(WeakReference::get)
                 .filter(Objects::nonNull)
                 .map(String::valueOf)
-                .filter(name -> !isKnownLeak(name))
                 .toList();
-    }
-
-    private static boolean isKnownLeak(String loader) {
-        // Known defect: replaced versions of these bundles sometimes stay in memory.
-        return loader.matches("io\\.patchbay\\.(core|store|store\\.replication) .*")
-                || IGNORED_LOADERS.contains(loader);
-    }
-
-    /** Excludes the class loader of the running version of a bundle from the leak check. */
-    void ignoreLoader(String name) {
-        IGNORED_LOADERS.add(String.valueOf(loader(find(name).orElseThrow()).get()));
     }
 
     private Path dumpHeap() {

@@ -171,6 +171,7 @@ class SystemBundlesIT {
                     List.of(
                             "bridge",
                             "journal",
+                            "eventlog",
                             "jwt",
                             "security",
                             "store",

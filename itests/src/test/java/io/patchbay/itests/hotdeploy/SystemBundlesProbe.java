@@ -27,9 +27,6 @@ public final class SystemBundlesProbe {
     private static final CountingConnector CONNECTOR = new CountingConnector();
 
     public void registerConnector(BundleContext context) {
-        // Known defect: the first bridge of the process can stay in memory, although a heap dump
-        // shows no path to its class loader. Later ones must not.
-        new Plugins(context).ignoreLoader("io.patchbay.bridge");
         context.registerService(
                 BridgeConnector.class,
                 CONNECTOR,
