@@ -21,7 +21,6 @@
 @NullMarked
 package io.patchbay.testkit;
 
-
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;
