@@ -280,6 +280,10 @@ record DeployerProcedures(Deployer deployer, BooleanSupplier isApiEnabled)
     }
 
     private void beforeChange(ManagementCall call, BundleRepository repository, String name) {
+        // The change would overlook the new file, which would then take effect instead.
+        if (repository.awaitsScan(name)) {
+            throw exception(WampError.UNAVAILABLE, "bundle " + name + " is still being installed");
+        }
         beforeChange(
                 call,
                 List.of(name),

@@ -75,6 +75,7 @@ public final class BundleRepository {
     /** The checksums of the jars that do not count as good merely because they have started. */
     private final Set<String> unverified = new HashSet<>();
 
+    private final List<BundleJar> unscanned = new ArrayList<>();
     private @Nullable BundleJar demoted;
     private List<BundleJar> shipped = List.of();
 
@@ -124,6 +125,7 @@ public final class BundleRepository {
     public void scan(@Nullable Set<String> settled, BiConsumer<String, String> onInvalid)
             throws IOException {
         List<Path> present = list(deploy);
+        unscanned.clear();
         files.keySet().retainAll(present.stream().map(BundleRepository::nameOf).toList());
         for (Path path : present) {
             String name = nameOf(path);
@@ -430,7 +432,8 @@ public final class BundleRepository {
             BundleJar.verify(upload);
             BundleJar jar = BundleJar.read(upload, "", 0);
             beforeWrite.accept(jar.name());
-            return write(jar);
+            unscanned.add(write(jar));
+            return unscanned.getLast();
         } finally {
             Files.delete(upload);
         }
@@ -519,6 +522,13 @@ public final class BundleRepository {
     private void clearRejection(BundleJar jar) {
         rejections.remove(jar.id());
         state.quarantined.remove(jar.id());
+    }
+
+    /** Returns whether {@link #add} has written a file of a bundle since the last scan. */
+    public boolean awaitsScan(String name) {
+        return unscanned.stream()
+                .anyMatch(
+                        jar -> jar.name().equals(name) && Files.exists(deploy.resolve(jar.file())));
     }
 
     /** Returns whether {@link #remove} would find a file. */

@@ -107,6 +107,19 @@ class BundleRepositoryTest {
     }
 
     @Test
+    void addedJarAwaitsScanUnlessItIsDeleted() throws Exception {
+        repository.add(jar("1.0.0"), name -> {});
+        assertThat(repository.awaitsScan(NAME)).isTrue();
+        assertThat(repository.awaitsScan("acme.other")).isFalse();
+        scan();
+        assertThat(repository.awaitsScan(NAME)).isFalse();
+
+        BundleJar added = repository.add(jar("2.0.0"), name -> {});
+        Files.delete(base.resolve("deploy").resolve(added.file()));
+        assertThat(repository.awaitsScan(NAME)).isFalse();
+    }
+
+    @Test
     void selectsHighestVersionAndThenNewestFile() throws Exception {
         deploy("b.jar", jar("1.10"));
         deploy("c.jar", jar("1.9"));
