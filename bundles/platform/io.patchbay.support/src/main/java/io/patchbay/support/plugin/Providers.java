@@ -84,7 +84,14 @@ public final class Providers<T> {
         return properties.get(key) instanceof Number number ? number.longValue() : 0;
     }
 
+    @SuppressWarnings("ReferenceEquality") // a plug-in's equals method may fail
     private synchronized void insert(Entry<T> added) {
+        // Declarative Services may bind a service twice while components activate each other.
+        entries.removeIf(
+                entry ->
+                        entry.service == added.service
+                                && entry.serviceId == added.serviceId
+                                && entry.name.equals(added.name));
         entries.add(added);
         entries.sort(PRECEDENCE);
         select();

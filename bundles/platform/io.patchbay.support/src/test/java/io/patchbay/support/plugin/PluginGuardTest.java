@@ -139,6 +139,14 @@ class PluginGuardTest {
     }
 
     @Test
+    void serviceThatIsBoundTwiceIsOneProvider() {
+        SecretProvider provider = add("1", 0, 1);
+        providers.add(provider, Map.of("service.id", 1L), SecretProvider::name);
+
+        assertThat(providers.remove(provider)).hasSize(1);
+    }
+
+    @Test
     void selectsProviderByRankingThenVersionThenAge() {
         SecretProvider ranked = add("1", 5, 1);
         SecretProvider newer = add("2", 0, 3);
