@@ -313,10 +313,6 @@ public final class EffectiveRealmPolicy {
         return reference;
     }
 
-    boolean isCurrent() {
-        return current;
-    }
-
     /** Marks this policy as superseded. */
     synchronized void invalidate() {
         current = false;

@@ -28,10 +28,6 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
     private @Nullable LocalSession session;
     private boolean isClosed;
 
-    public RealmSessionTracker(LocalSessions sessions, String realm) {
-        this(sessions, realm, BRIDGE_IDENTITY);
-    }
-
     public RealmSessionTracker(LocalSessions sessions, String realm, Identity identity) {
         this.identity = identity;
         this.sessions = sessions;

@@ -5,12 +5,10 @@ import io.patchbay.support.metrics.LatencyHistogram;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 
 /**
  * The counters and recent errors of a mapping. Each event or record that is {@link #received} or
- * {@link #recovered} is either still queued or counted in exactly one outcome; see {@link
- * #unresolved}. Thread-safe.
+ * {@link #recovered} is either still queued or counted in exactly one outcome. Thread-safe.
  */
 public final class MappingStats {
     /** Events or records received by the mapping. */
@@ -80,26 +78,6 @@ public final class MappingStats {
      * @param time milliseconds since the epoch
      */
     public record ErrorInfo(String cause, long time) {}
-
-    /**
-     * Returns the number of events without an outcome. At rest, it equals the size of the queue.
-     */
-    public long unresolved() {
-        long outcomes =
-                Stream.of(
-                                delivered,
-                                failed,
-                                filtered,
-                                looped,
-                                returned,
-                                droppedFull,
-                                droppedExpired,
-                                droppedAtMostOnce,
-                                droppedCorrupt)
-                        .mapToLong(LongAdder::sum)
-                        .sum();
-        return received.sum() + recovered.sum() - outcomes;
-    }
 
     public void recordError(String cause) {
         deliveredAtLastError = delivered.sum();

@@ -63,7 +63,7 @@ class InboundPublisherTest {
     private final FakeRealm realm = new FakeRealm();
     private final MappingStats stats = new MappingStats();
     private final RealmSessionTracker sessionTracker =
-            new RealmSessionTracker(realm, FakeRealm.NAME);
+            new RealmSessionTracker(realm, FakeRealm.NAME, RealmSessionTracker.BRIDGE_IDENTITY);
     private DeadLetterQueue deadLetters;
     private InboundPublisher publisher;
     private volatile boolean isRoutingReady = true;

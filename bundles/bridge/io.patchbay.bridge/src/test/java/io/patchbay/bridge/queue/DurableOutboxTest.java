@@ -2,6 +2,7 @@ package io.patchbay.bridge.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.bridge.BridgeInvariant;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.wamp.Dict;
@@ -205,7 +206,7 @@ class DurableOutboxTest {
         assertThat(stats.droppedCorrupt.sum())
                 .isEqualTo(isDamagedWhileOpen ? 100 - stats.delivered.sum() : 1);
 
-        assertThat(stats.unresolved()).isZero();
+        assertThat(BridgeInvariant.unresolved(stats)).isZero();
     }
 
     @Test

@@ -23,11 +23,6 @@ public final class StorageAccount {
         return closed || bytes + more <= (MemoryPolicy.STORED_EVENTS.of(node.limit()) - others) / 2;
     }
 
-    /** Returns whether that many bytes would fit after releasing everything in this account. */
-    public synchronized boolean hasRoomWhenEmptyFor(long size) {
-        return hasRoomFor(size - bytes);
-    }
-
     /** Adds bytes if they fit. Otherwise counts and logs the refusal, and returns false. */
     public synchronized boolean tryReserve(long more) {
         boolean fits = hasRoomFor(more);
