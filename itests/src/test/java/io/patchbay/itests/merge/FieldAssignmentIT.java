@@ -151,7 +151,7 @@ class FieldAssignmentIT {
         Map<String, Object> data = Collections.singletonMap(field.name, value);
         node.await(
                 switch (field.target) {
-                    case REALM -> node.realms.update(REALM, data);
+                    case REALM -> node.realms.update(REALM, data, true);
                     case USER -> node.users.update(REALM, "alice", data);
                     case GROUP -> node.groups.update(REALM, "dev", data);
                     case USER_OF_REALM ->

@@ -193,11 +193,12 @@ class AdminCommandsTest {
     void settingOneQuotaKeepsTheOthers() {
         responses.add(new Response(200, "{\"uri\":\"shop\",\"quotas\":{\"sessions_max\":1}}"));
 
-        assertThat(execute("realm update shop --set quotas.messages_per_s=5")).isZero();
+        assertThat(execute("realm update shop --set quotas.messages_per_s=5 --force")).isZero();
 
         assertThat(requests)
                 .endsWith(
-                        "PUT /realms/shop {\"quotas\":{\"sessions_max\":1,\"messages_per_s\":5}}");
+                        "GET /realms/shop",
+                        "PUT /realms/shop?force=true {\"quotas\":{\"sessions_max\":1,\"messages_per_s\":5}}");
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.record.UserRevision;
 import io.patchbay.security.repository.SecurityRepository;
-import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Change;
 import io.patchbay.support.reload.DeclaredRecords;
 import io.patchbay.wamp.Uri;
@@ -305,18 +304,8 @@ final class RealmDeclarations implements DeclaredRecords {
     }
 
     private boolean lowersHistoryLimit(Uri realm) {
-        List<HistoryRule> declared = Objects.requireNonNull(realms.get(realm)).rules().history();
-        return repository.realm(realm).stream()
-                .flatMap(stored -> stored.rules().history().stream())
-                .anyMatch(old -> declared.stream().anyMatch(rule -> lowersLimit(old, rule)));
-    }
-
-    private static boolean lowersLimit(HistoryRule old, HistoryRule rule) {
-        boolean lowersAge =
-                !rule.age().isZero() && (old.age().isZero() || rule.age().compareTo(old.age()) < 0);
-        return rule.match() == old.match()
-                && rule.uri().equals(old.uri())
-                && (lowersAge || rule.events() < old.events() || rule.bytes() < old.bytes());
+        RealmRecord declared = Objects.requireNonNull(realms.get(realm));
+        return repository.realm(realm).filter(declared::lowersHistoryLimitOf).isPresent();
     }
 
     private Optional<String> findRemovalHazard(RecordId id, Set<String> edits) {

@@ -111,21 +111,40 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
     /**
      * Updates the given realm settings and leaves the others unchanged. Listed users and groups are
      * added or updated, and listed sources and grants are added. Nothing is removed.
+     *
+     * @param force whether a limit of a history rule may be lowered
      */
-    public CompletionStage<Map<String, Object>> update(Uri uri, Map<String, Object> data) {
+    public CompletionStage<Map<String, Object>> update(
+            Uri uri, Map<String, Object> data, boolean force) {
         if (!data.containsKey("users")) {
-            return update(uri, data, Map.of());
+            return update(uri, data, force, Map.of());
         }
         return RequestData.prepare(() -> hashPasswords(readUpdate(executor.records(), uri, data)))
-                .thenCompose(hashes -> update(uri, data, hashes));
+                .thenCompose(hashes -> update(uri, data, force, hashes));
+    }
+
+    public CompletionStage<Map<String, Object>> update(Uri uri, Map<String, Object> data) {
+        return update(uri, data, false);
     }
 
     private CompletionStage<Map<String, Object>> update(
-            Uri uri, Map<String, Object> data, Map<String, Map<String, Object>> hashes) {
+            Uri uri,
+            Map<String, Object> data,
+            boolean force,
+            Map<String, Map<String, Object>> hashes) {
         return executor.submit(
                 (transaction, events) -> {
                     RealmDefinition definition = readUpdate(transaction, uri, data);
                     RealmRecord realm = SigningKeyProvider.ensureKey(definition.realm());
+                    if (!force
+                            && transaction
+                                    .realm(uri)
+                                    .filter(realm::lowersHistoryLimitOf)
+                                    .isPresent()) {
+                        throw ManagementError.exception(
+                                INVALID_VALUE,
+                                "a lower history limit deletes events; confirm it with 'force'");
+                    }
                     transaction.put(RecordId.realm(uri), realm.toJson());
                     transaction.markAssigned(
                             RecordId.realm(uri),

@@ -83,6 +83,7 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
     List<ManagementProcedure> procedures() {
         Parameter uri = required("uri", STRING);
         Parameter data = required("data", REALM);
+        Parameter force = keyword("force", BOOLEAN);
         return List.of(
                 onMaster("realm.create", "Create a realm, optionally with its contents", data)
                         .replicated()
@@ -99,16 +100,12 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
                         .returns(DETAILS.list())
                         .route("GET /realms")
                         .answers(call -> realms.list()),
-                onMaster("realm.update", "Change fields of a realm", uri, data)
+                onMaster("realm.update", "Change fields of a realm", uri, data, force)
                         .replicated()
                         .returns(DETAILS)
                         .route("PUT /realms/{realm}")
-                        .runs(call -> realms.update(uri(call), call.dictArg("data"))),
-                onMaster(
-                                "realm.delete",
-                                "Delete a realm and its records",
-                                uri,
-                                keyword("force", BOOLEAN))
+                        .runs(this::update),
+                onMaster("realm.delete", "Delete a realm and its records", uri, force)
                         .replicated()
                         .route("DELETE /realms/{realm}")
                         .runs(call -> realms.delete(uri(call), call.booleanKwarg("force"))),
@@ -136,6 +133,10 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
                         .returns(BOOLEAN)
                         .route("GET /realms/{realm}/security_enabled")
                         .answers(call -> realms.isSecured(uri(call))));
+    }
+
+    private CompletionStage<?> update(ManagementCall call) {
+        return realms.update(uri(call), call.dictArg("data"), call.booleanKwarg("force"));
     }
 
     private CompletionStage<Outcome> enableSecurity(ManagementCall call) {

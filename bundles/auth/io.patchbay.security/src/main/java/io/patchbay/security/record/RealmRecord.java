@@ -2,6 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.wamp.Uri;
@@ -233,5 +234,19 @@ public record RealmRecord(
         json.put("private_keys", keys.signing);
         json.put("encryption_keys", keys.encryption);
         return json;
+    }
+
+    /** Returns whether replacing the stored record with this one may delete recorded events. */
+    public boolean lowersHistoryLimitOf(RealmRecord stored) {
+        return stored.rules.history().stream()
+                .anyMatch(old -> rules.history().stream().anyMatch(rule -> lowersLimit(old, rule)));
+    }
+
+    private static boolean lowersLimit(HistoryRule old, HistoryRule rule) {
+        boolean lowersAge =
+                !rule.age().isZero() && (old.age().isZero() || rule.age().compareTo(old.age()) < 0);
+        return rule.match() == old.match()
+                && rule.uri().equals(old.uri())
+                && (lowersAge || rule.events() < old.events() || rule.bytes() < old.bytes());
     }
 }

@@ -212,6 +212,33 @@ class OperationExecutorTest {
     }
 
     @Test
+    void lowersHistoryLimitOnlyIfForced() {
+        for (String limit : List.of("events_max", "bytes_max", "age_max_s")) {
+            join(realms.update(REALM, historyRule(limit, 20_000)));
+            Map<String, Object> raised = join(realms.update(REALM, historyRule(limit, 30_000)));
+            Map<String, Object> lower = historyRule(limit, 3_000);
+
+            assertRejected(() -> join(realms.update(REALM, lower)), "invalid_value", "force");
+            assertThat(realms.get(REALM)).isEqualTo(raised);
+            assertThat(join(realms.update(REALM, lower, true))).isNotEqualTo(raised);
+        }
+    }
+
+    @Test
+    void repeatedHistoryRuleDoesNotBlockOtherUpdates() {
+        var rules =
+                List.of(Map.of("uri", "a", "events_max", 1), Map.of("uri", "a", "events_max", 2));
+        join(realms.update(REALM, Map.of("history", rules)));
+
+        assertThat(join(realms.update(REALM, Map.of("description", "x"))))
+                .containsEntry("description", "x");
+    }
+
+    private static Map<String, Object> historyRule(String limit, int value) {
+        return Map.of("history", List.of(Map.of("uri", limit, limit, value)));
+    }
+
+    @Test
     void realmViewShowsDefaultPasswordOptionsWithoutStoringThem() {
         Map<String, Object> view = realms.get(REALM);
         join(realms.update(REALM, Map.of("password_opts", view.get("password_opts"))));

@@ -258,7 +258,8 @@ final class AdminRequest {
                             call.invocation.all(SET).stream()
                                     .anyMatch(pair -> pair.startsWith(field + "."));
                     if (setsMember && !call.invocation.has(FILE)) {
-                        body.put(field, Values.get(call.client.get(call.path), field));
+                        String resource = call.path.split("\\?", 2)[0];
+                        body.put(field, Values.get(call.client.get(resource), field));
                         applyAssignments(call.invocation, body);
                     }
                     return call.client.send(method, call.path, body);

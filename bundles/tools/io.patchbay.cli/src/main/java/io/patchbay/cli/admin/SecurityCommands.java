@@ -102,6 +102,7 @@ public final class SecurityCommands {
                         .field("authmethods", AUTH_METHODS)
                         .document()
                         .keepsMembersOf("quotas")
+                        .query("force", Option.flag("--force", "Allow a lower history limit."))
                         .done("Updated realm {uri}."),
                 get(
                                 "quotas",
