@@ -114,7 +114,7 @@ final class EventLog {
             if (context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject())) {
                 LOG.info("The history of {} in realm {} works again", id.uri(), id.realm());
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             fail(e);
         }
     }
@@ -140,12 +140,13 @@ final class EventLog {
             if (open != null) {
                 operation.run(open);
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             fail(e);
         }
     }
 
-    private void fail(Exception cause) {
+    /** The cause is a {@link LinkageError} after an incompatible update of the journal. */
+    private void fail(Throwable cause) {
         boolean isRetry = error != null;
         error = cause.toString();
         failedAtNanos = context.loop().nanoTime();
@@ -157,7 +158,7 @@ final class EventLog {
                     id.uri(),
                     id.realm(),
                     error,
-                    cause instanceof RuntimeException ? cause : null);
+                    cause instanceof IOException ? null : cause);
         }
         uncommitted.forEach(this::refuse);
         uncommitted.clear();
@@ -286,7 +287,7 @@ final class EventLog {
     boolean run() {
         try {
             return open != null && run(open);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             fail(e);
             return false;
         }
@@ -327,7 +328,7 @@ final class EventLog {
                 storage.onSyncedWithAllMembers();
             }
             return isFailed() ? 0 : storage.scrub(maxBytes);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             fail(e);
             return 0;
         }
@@ -387,7 +388,7 @@ final class EventLog {
             LogEntry oldest = cursor.peek();
             long age = oldest == null ? 0 : context.clock().millis() - oldest.event().timeMillis();
             return new Lag(cursor.remaining(), Math.max(0, age), hasGap);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             fail(e);
             return Lag.UNKNOWN;
         }

@@ -200,7 +200,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         operation.accept(result);
                     } catch (WampException e) {
                         result.completeExceptionally(e);
-                    } catch (RuntimeException e) {
+                    } catch (RuntimeException | LinkageError e) {
                         result.completeExceptionally(e);
                         throw e;
                     }
@@ -283,7 +283,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private static void runIsolated(Runnable operation) {
         try {
             operation.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error("An operation of the event history failed unexpectedly", e);
         }
     }

@@ -604,7 +604,7 @@ final class LogStorage implements AutoCloseable {
                     return;
                 }
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             LOG.warn("Failed to record a loss in the history of {}: {}", rule.uri(), e.toString());
         }
     }

@@ -106,7 +106,7 @@ final class LogStream implements AutoCloseable {
         this.isSynced = rule.isDurable();
         try {
             recover();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             journal.close();
             throw e;
         }

@@ -133,6 +133,9 @@ final class SimulatedCluster implements AutoCloseable {
         Duration clockOffset = Duration.ZERO;
         boolean isMembershipBroken;
 
+        /** Injects failures into the operations that begin a stream or append to it. */
+        Runnable onClockRead = () -> {};
+
         /** From the next start on, a new stream gets its directory, but no file in it. */
         boolean isDiskFull;
 
@@ -160,10 +163,12 @@ final class SimulatedCluster implements AutoCloseable {
             var settings =
                     new EventLogSettings(directory, Duration.ofSeconds(5), Duration.ofDays(7));
             InstantSource clock =
-                    () ->
-                            Instant.ofEpochSecond(
-                                            1_700_000_000, loop.nanoTime() + 1000 * clockReadings++)
-                                    .plus(clockOffset);
+                    () -> {
+                        onClockRead.run();
+                        return Instant.ofEpochSecond(
+                                        1_700_000_000, loop.nanoTime() + 1000 * clockReadings++)
+                                .plus(clockOffset);
+                    };
             String bootId = isDiskFull ? "invalid/file" : "boot" + systemBoots;
             service =
                     new EventLogService(

@@ -108,6 +108,32 @@ class StorageFaultTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refusesEventsWhileLibraryIsIncompatible(boolean isOpening) {
+        startCluster(1, 1000, 1 << 20);
+        if (isOpening) {
+            a.kill();
+            a.startWithoutLogs();
+            a.loadLogs();
+        }
+        a.onClockRead =
+                () -> {
+                    throw new NoSuchMethodError("simulated");
+                };
+
+        CompletableFuture<Void> stored = a.publish(1, new byte[1]);
+        cluster.settle();
+
+        assertThat(stored).isCompletedExceptionally();
+
+        a.onClockRead = () -> {};
+        cluster.advance(Duration.ofSeconds(7));
+        publish(a, 1, 1);
+
+        assertThat(drain(a)).isEqualTo(new Drained(1, 1));
+    }
+
+    @ParameterizedTest
     @EnumSource
     void reportsDamageToEachFileOfSingleNode(FileFault fault) throws IOException {
         startCluster(1, 1000, 1 << 20);
