@@ -22,6 +22,9 @@ final class PahoWebSocket extends OutputStream {
     /** Limits the copies that Paho makes of a frame. An MQTT packet may span frames. */
     private static final int MAX_FRAME_BYTES = 64 << 10;
 
+    /** Guards the static Base64 encoder of Paho's handshake. Not held while awaiting a server. */
+    private static final ReentrantLock HANDSHAKE_LOCK = new ReentrantLock();
+
     private final OutputStream socket;
     private final ReentrantLock writeLock = new ReentrantLock();
 
@@ -36,6 +39,7 @@ final class PahoWebSocket extends OutputStream {
         // Paho would replace an empty path and its query with /mqtt.
         String target = uri.toASCIIString().replaceFirst("(://[^/?]+)/?", "$1/");
         var response = new HandshakeResponse(input);
+        HANDSHAKE_LOCK.lock();
         try {
             new WebSocketHandshake(
                             response, socket, target, uri.getHost(), endpoint.port(), headers)
@@ -47,6 +51,8 @@ final class PahoWebSocket extends OutputStream {
             throw new IOException(
                     "the server did not upgrade to WebSocket (%s); check the port, path and credentials"
                             .formatted(response.describe(e)));
+        } finally {
+            HANDSHAKE_LOCK.unlock();
         }
         // The reader must not wait for a writer, because the broker may be waiting for the reader.
         return new WebSocketPayloadStream(
@@ -94,11 +100,21 @@ final class PahoWebSocket extends OutputStream {
 
         @Override
         public int read() throws IOException {
-            int next = input.read();
+            // Paho fails on a header without a space after its colon.
+            int next = !text.isEmpty() && text.charAt(text.length() - 1) == ':' ? ' ' : receive();
             if (next < 0 || text.append((char) next).length() > MAX_HANDSHAKE_BYTES) {
                 throw new IOException("its answer is incomplete or too long");
             }
             return next;
+        }
+
+        private int receive() throws IOException {
+            HANDSHAKE_LOCK.unlock();
+            try {
+                return input.read();
+            } finally {
+                HANDSHAKE_LOCK.lock();
+            }
         }
 
         /** Reads one byte, so that Paho's buffer takes nothing of the first frame. */

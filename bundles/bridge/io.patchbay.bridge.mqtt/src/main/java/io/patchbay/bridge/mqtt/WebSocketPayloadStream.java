@@ -39,7 +39,7 @@ final class WebSocketPayloadStream extends InputStream {
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-        while (remainingInFrame == 0) {
+        while (remainingInFrame == 0 && length > 0) {
             startFrame();
         }
         int count = frames.read(bytes, offset, (int) Math.min(length, remainingInFrame));

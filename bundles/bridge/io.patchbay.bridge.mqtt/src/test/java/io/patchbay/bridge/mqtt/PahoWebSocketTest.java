@@ -19,8 +19,12 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 
 /** {@link MqttConnectorIT} tests the exchange with a real broker. */
@@ -55,6 +59,49 @@ class PahoWebSocketTest {
         assertThat(sent.toString(ISO_8859_1))
                 .startsWith("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n")
                 .contains("\r\nauthorization: Bearer a\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Connection:Upgrade", "Server:|Connection: Upgrade"})
+    void acceptsHeaderWithoutSpaceOrValue(String headers) throws Exception {
+        Supplier<String> response = acceptance("82023a61");
+
+        InputStream input =
+                open("ws://a", () -> response.get().replace("Connection: Upgrade", headers));
+
+        assertThat(input.readNBytes(2)).asString(ISO_8859_1).isEqualTo(":a");
+    }
+
+    @Test
+    void performsHandshakesConcurrently() throws Exception {
+        Callable<Integer> firstByte =
+                () -> {
+                    var peer = new PahoWebSocketTest();
+                    return peer.open("ws://a", peer.acceptance("820161")).read();
+                };
+
+        try (var threads = Executors.newFixedThreadPool(8)) {
+            for (var result : threads.invokeAll(Collections.nCopies(5000, firstByte))) {
+                assertThat(result.get()).isEqualTo((int) 'a');
+            }
+        }
+    }
+
+    @Test
+    void silentServerDoesNotDelayOtherHandshakes() throws Exception {
+        var other = new PahoWebSocketTest();
+        var handshake = new FutureTask<>(() -> other.open("ws://b", other.acceptance("")));
+        Supplier<String> response = acceptance("");
+
+        open(
+                "ws://a",
+                () -> {
+                    Thread.startVirtualThread(handshake);
+                    await().atMost(Duration.ofMinutes(1)).until(handshake::isDone);
+                    return response.get();
+                });
+
+        assertThat(handshake.get()).isNotNull();
     }
 
     @Test
