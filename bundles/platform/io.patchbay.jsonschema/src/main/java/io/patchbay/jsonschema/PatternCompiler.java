@@ -1,10 +1,16 @@
 package io.patchbay.jsonschema;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import java.util.HashMap;
 import java.util.Map;
 
 /** Compiles each pattern of a document once, and limits their total size. Thread-safe. */
 final class PatternCompiler {
+    private static final Cache<String, SchemaPattern> SHARED =
+            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+
     private final Map<String, SchemaPattern> compiled = new HashMap<>();
     private final SchemaBudget budget;
 
@@ -19,7 +25,7 @@ final class PatternCompiler {
         SchemaPattern pattern = compiled.get(source);
         if (pattern == null) {
             try {
-                pattern = SchemaPattern.compile(source);
+                pattern = SHARED.get(source, SchemaPattern::compile);
             } catch (IllegalArgumentException e) {
                 throw new InvalidSchemaException(
                         location, "'" + source + "' cannot be enforced: " + e.getMessage());

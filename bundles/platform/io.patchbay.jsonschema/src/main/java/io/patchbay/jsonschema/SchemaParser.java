@@ -47,6 +47,16 @@ final class SchemaParser implements SchemaCompiler.Parser {
         public JsonSchema compile() {
             return CompiledSchema.compile(this);
         }
+
+        @Override
+        public Map<String, Long> patternSizes() {
+            var sizes = new HashMap<String, Long>();
+            patterns.forEach(
+                    (source, at) ->
+                            sizes.put(
+                                    source, patternCompiler.compile(source, at).estimatedBytes()));
+            return sizes;
+        }
     }
 
     SchemaParser(Map<String, ?> definitions, Set<String> uncheckedPatterns) {

@@ -60,6 +60,7 @@ final class DocumentReader {
     /** The schemas that stay compiled. The compiler shares equal ones. */
     private final Set<Map<String, Object>> validated = new HashSet<>();
 
+    private final Map<String, Long> patternSizes = new HashMap<>();
     private long validatedBytes;
 
     private DocumentReader(SchemaCompiler compiler, Origin origin, Map<String, Object> json) {
@@ -88,14 +89,28 @@ final class DocumentReader {
             SchemaCompiler compiler,
             List<InterfaceDocument> loaded) {
         var reader = new DocumentReader(compiler, origin, json);
-        loaded.stream()
-                .filter(document -> !document.id().equals(reader.id))
+        List<InterfaceDocument> others =
+                loaded.stream().filter(document -> !document.id().equals(reader.id)).toList();
+        others.stream()
                 .flatMap(document -> document.entries().stream())
                 .filter(entry -> entry.validation() != Validation.OFF)
                 .flatMap(
                         entry -> Stream.of(entry.contract().arguments(), entry.contract().result()))
                 .forEach(reader::charge);
-        return reader.read();
+        InterfaceDocument result = reader.read();
+        reader.checkPatternSizes(others);
+        return result;
+    }
+
+    private void checkPatternSizes(List<InterfaceDocument> others) {
+        var all = new HashMap<>(patternSizes);
+        others.forEach(document -> all.putAll(document.patternSizes()));
+        long bytes = all.values().stream().mapToLong(Long::longValue).sum();
+        if (!patternSizes.isEmpty() && bytes > DecodeBudget.DEFAULT_LIMIT_BYTES) {
+            throw root.get(InterfaceDocument.ENTRIES)
+                    .error(
+                            "makes the compiled patterns of all documents too large for the heap; use lower repetition counts");
+        }
     }
 
     private InterfaceDocument read() {
@@ -127,7 +142,7 @@ final class DocumentReader {
         if (origin == Origin.OPERATOR) {
             root.rejectUnknownKeys();
         }
-        return new InterfaceDocument(id, json, entries);
+        return new InterfaceDocument(id, json, entries, patternSizes);
     }
 
     /** What a document sets for all its entries. */
@@ -268,7 +283,11 @@ final class DocumentReader {
     private JsonSchema compile(ConfigReader json, Map<String, Object> schema) {
         ParsedSchema declared = parsed.get(json.path());
         try {
-            return declared == null ? compiler.compile(schema) : declared.compile();
+            if (declared == null) {
+                return compiler.compile(schema);
+            }
+            patternSizes.putAll(declared.patternSizes());
+            return declared.compile();
         } catch (IllegalArgumentException e) {
             ConfigException error =
                     json.error(

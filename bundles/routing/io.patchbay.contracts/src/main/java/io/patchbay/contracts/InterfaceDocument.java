@@ -12,8 +12,13 @@ import java.util.Map;
  *
  * @param json the source
  * @param entries in the order of the source, or none if a stored document cannot be loaded
+ * @param patternSizes the heap size in bytes of each compiled pattern
  */
-record InterfaceDocument(String id, Map<String, Object> json, List<CatalogEntry> entries) {
+record InterfaceDocument(
+        String id,
+        Map<String, Object> json,
+        List<CatalogEntry> entries,
+        Map<String, Long> patternSizes) {
     static final String ENTRIES = "entries";
     static final String UNCHECKED_PATTERNS = "unchecked_patterns";
 

@@ -268,7 +268,7 @@ final class StoredCatalog implements AutoCloseable {
                     id,
                     realm,
                     e.getMessage());
-            return new InterfaceDocument(id, json, List.of());
+            return new InterfaceDocument(id, json, List.of(), Map.of());
         }
     }
 

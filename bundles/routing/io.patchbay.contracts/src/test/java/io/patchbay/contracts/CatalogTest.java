@@ -16,6 +16,7 @@ import io.patchbay.api.intercept.MessageKind;
 import io.patchbay.api.intercept.Selector;
 import io.patchbay.api.store.RealmDocuments.Change;
 import io.patchbay.json.Json;
+import io.patchbay.jsonschema.SchemaCompilerService;
 import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -161,6 +163,26 @@ class CatalogTest {
         Map<String, Object> replacement = largeDocument("second", 0.6);
         replacement.put("id", "first");
         node.load(replacement);
+    }
+
+    @Test
+    void limitsThePatternsOfAllDocumentsTogether() {
+        var compiler = new SchemaCompilerService();
+        var large = Map.of("a+", DecodeBudget.DEFAULT_LIMIT_BYTES);
+        var loaded = List.of(new InterfaceDocument("first", Map.of(), List.of(), large));
+        String entry = "{'kind': 'topic', 'uri': 't', 'args_schema': {'items': {'pattern': 'P'}}}";
+        BiFunction<String, String, InterfaceDocument> read =
+                (id, pattern) ->
+                        DocumentReader.read(
+                                document(id, "report", entry.replace("P", pattern)),
+                                DocumentReader.Origin.OPERATOR,
+                                compiler,
+                                loaded);
+
+        assertThatThrownBy(() -> read.apply("second", "b+"))
+                .hasMessageContaining("patterns of all documents");
+        assertThat(read.apply("second", "a+").patternSizes()).as("shared").containsOnlyKeys("a+");
+        assertThat(read.apply("first", "b+").patternSizes()).as("replaced").containsOnlyKeys("b+");
     }
 
     /** Returns a document whose validated schemas take the given fraction of the limit. */

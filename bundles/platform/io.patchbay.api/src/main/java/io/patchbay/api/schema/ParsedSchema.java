@@ -21,4 +21,12 @@ public interface ParsedSchema {
      * @throws IllegalArgumentException if a pattern is invalid or cannot be matched in linear time
      */
     JsonSchema compile();
+
+    /**
+     * Compiles the enforced patterns, and returns the approximate heap size in bytes of each by its
+     * source. All compiled schemas share equal patterns.
+     *
+     * @throws IllegalArgumentException as {@link #compile} does
+     */
+    Map<String, Long> patternSizes();
 }
