@@ -446,7 +446,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addDataHolder(DataHolder holder) {
-        decommission.holders.add(holder);
+        decommission.holders.addIfAbsent(holder);
     }
 
     void removeDataHolder(DataHolder holder) {

@@ -77,7 +77,7 @@ final class Decommission implements AutoCloseable {
         void onStateChanged();
     }
 
-    final List<DataHolder> holders = new CopyOnWriteArrayList<>();
+    final CopyOnWriteArrayList<DataHolder> holders = new CopyOnWriteArrayList<>();
 
     private final Cluster cluster;
     private final Host host;

@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -37,7 +39,7 @@ final class AuthorizerRegistry {
 
     private final BooleanSupplier isStopping;
     private final Map<Authorizer, String> bundles = new LinkedHashMap<>();
-    private final List<RequiredPlugin> required = new ArrayList<>();
+    private final Set<RequiredPlugin> required = new LinkedHashSet<>();
     private final ProblemReporter problems = new ProblemReporter();
     private volatile List<Authorizer> active = List.of();
     private volatile List<RequiredPlugin> missing = List.of();

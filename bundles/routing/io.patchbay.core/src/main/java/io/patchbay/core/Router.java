@@ -54,8 +54,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -80,7 +81,7 @@ public final class Router {
     private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final LiveSettings<CoreSettings> settings = new LiveSettings<>(CoreSettings.class);
-    private final List<Transport> transports = new CopyOnWriteArrayList<>();
+    private final Set<Transport> transports = new CopyOnWriteArraySet<>();
     private final RouterContext context = new RouterContext();
     private final EventLogBinding eventLogs = new EventLogBinding(context::serializer);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);

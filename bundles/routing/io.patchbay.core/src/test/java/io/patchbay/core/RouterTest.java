@@ -556,6 +556,7 @@ class RouterTest {
                         RequiredPlugin.Kind.AUTHORIZER, "acme", 2, "it does not resolve");
         Authorizer last = (session, action, uri, match) -> Decision.ALLOW;
         router.addRequiredPlugin(requirement);
+        router.addRequiredPlugin(requirement); // a repeated bind has only one unbind
         registry.add((session, action, uri, match) -> Decision.ALLOW, "acme");
         registry.add((session, action, uri, match) -> Decision.ALLOW, "other");
 

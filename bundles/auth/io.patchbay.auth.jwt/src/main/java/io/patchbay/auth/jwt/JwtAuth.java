@@ -13,9 +13,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * The {@code jwt} authentication method, in which the client presents a token from an external
@@ -29,7 +30,7 @@ public final class JwtAuth implements AuthMethod {
     /** Sufficient for a thousand directory groups. */
     private static final int MAX_TOKEN_LENGTH = 64 << 10;
 
-    private final List<JwtIssuer> issuers = new CopyOnWriteArrayList<>();
+    private final Set<JwtIssuer> issuers = new CopyOnWriteArraySet<>();
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addIssuer(JwtIssuer issuer) {

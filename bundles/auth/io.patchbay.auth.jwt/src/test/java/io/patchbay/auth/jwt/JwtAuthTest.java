@@ -245,8 +245,9 @@ class JwtAuthTest {
     }
 
     @Test
-    void rejectsRemovedIssuer() {
+    void rejectsRemovedIssuerThatWasBoundTwice() {
         JwtIssuer issuer = addIssuer();
+        method.addIssuer(issuer);
 
         method.removeIssuer(issuer);
 

@@ -46,8 +46,7 @@ public final class AdminComponent {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addApi(AdminApi api) {
         var registration = new RouteRegistration(bundle, api, Map.of(HttpRoute.ENDPOINT, "admin"));
-        apis.put(api, registration);
-        registration.moveTo(settings.get().listener());
+        apis.computeIfAbsent(api, added -> registration).moveTo(settings.get().listener());
     }
 
     void removeApi(AdminApi api) {

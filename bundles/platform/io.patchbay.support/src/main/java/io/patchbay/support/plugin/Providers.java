@@ -86,7 +86,7 @@ public final class Providers<T> {
 
     @SuppressWarnings("ReferenceEquality") // a plug-in's equals method may fail
     private synchronized void insert(Entry<T> added) {
-        // Declarative Services may bind a service twice while components activate each other.
+        // Declarative Services may bind a service twice if it appears during an activation.
         entries.removeIf(
                 entry ->
                         entry.service == added.service

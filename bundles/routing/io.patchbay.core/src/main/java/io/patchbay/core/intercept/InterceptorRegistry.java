@@ -13,9 +13,11 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +56,7 @@ public final class InterceptorRegistry {
         final String bundle;
 
         /** The deployer publishes a new requirement before it withdraws the old one. */
-        final List<RequiredPlugin> requirements = new ArrayList<>();
+        final SequencedSet<RequiredPlugin> requirements = new LinkedHashSet<>();
 
         final Set<Interceptor> bound = new HashSet<>();
         final Map<Interceptor, Entry> active = new HashMap<>();

@@ -128,11 +128,11 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindDeployment(Deployment deployment) {
-        routeTable.deploymentStarted();
+        routeTable.deploymentStarted(deployment);
     }
 
     public void unbindDeployment(Deployment deployment) {
-        routeTable.deploymentEnded();
+        routeTable.deploymentEnded(deployment);
         if (routeTable.isEmpty()) {
             openOrClose();
         }
@@ -161,7 +161,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     @Override
     public void stopAccepting() {
         // Shutdown removes the routes while connections remain, which must get 503 instead of 404.
-        routeTable.deploymentStarted();
+        routeTable.deploymentStarted(() -> "io.patchbay.http");
         listener.stopAccepting();
     }
 

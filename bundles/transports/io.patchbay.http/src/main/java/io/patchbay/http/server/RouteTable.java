@@ -3,11 +3,13 @@ package io.patchbay.http.server;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.http.spi.HttpUpgrade;
+import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.support.plugin.Providers;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The routes and upgrades of one listener. {@link Providers} selects among those with the same
@@ -19,19 +21,19 @@ final class RouteTable {
     private final Providers<HttpRoute> routes = new Providers<>(HttpRoute.class);
     private final Providers<HttpUpgrade> upgrades = new Providers<>(HttpUpgrade.class);
 
-    private final AtomicInteger deployments = new AtomicInteger();
+    private final Set<Deployment> deployments = ConcurrentHashMap.newKeySet();
 
-    void deploymentStarted() {
-        deployments.incrementAndGet();
+    void deploymentStarted(Deployment deployment) {
+        deployments.add(deployment);
     }
 
-    void deploymentEnded() {
-        deployments.decrementAndGet();
+    void deploymentEnded(Deployment deployment) {
+        deployments.remove(deployment);
     }
 
     /** Returns whether routes may be missing because a bundle is being deployed. */
     boolean isDeploying() {
-        return deployments.get() > 0;
+        return !deployments.isEmpty();
     }
 
     void add(HttpRoute route, Map<String, ?> properties) {

@@ -37,6 +37,19 @@ class DeploymentTest {
     }
 
     @Test
+    void toleratesUnmatchedUnbindAndRepeatedBind() throws IOException {
+        fixture.mountEcho("/echo");
+
+        fixture.listener().unbindDeployment(() -> "finished.during.activation");
+        fixture.listener().bindDeployment(DEPLOYMENT);
+        assertThat(send("GET", "/missing")).startsWith("HTTP/1.1 503");
+
+        fixture.listener().bindDeployment(DEPLOYMENT);
+        fixture.listener().unbindDeployment(DEPLOYMENT);
+        assertThat(send("GET", "/missing")).startsWith("HTTP/1.1 404");
+    }
+
+    @Test
     void staysOpenWithoutRoutesUntilDeploymentEnds() throws IOException {
         var route = fixture.mountEcho("/echo");
         fixture.listener().bindDeployment(DEPLOYMENT);
