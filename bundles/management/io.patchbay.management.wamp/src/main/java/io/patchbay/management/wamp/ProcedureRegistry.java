@@ -6,6 +6,7 @@ import static io.patchbay.api.management.Schema.STRING;
 import static io.patchbay.api.management.Schema.enumOf;
 import static io.patchbay.api.management.Schema.object;
 
+import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
@@ -16,6 +17,8 @@ import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -47,10 +55,24 @@ final class ProcedureRegistry implements ManagementCatalog {
             new Providers<>(ManagementProcedure.class);
     private final Providers<ManagementProcedure> plugIns =
             new Providers<>(ManagementProcedure.class);
+
+    /** Fails the calls that a removed provider has not answered. The keys are guarded. */
+    private final Map<ManagementProcedures, CompletableFuture<Payload>> removals =
+            new ConcurrentHashMap<>();
+
+    private final Executor afterDrain;
     private Set<String> refusedNames = Set.of();
     private volatile List<ManagementOperation> operations = List.of();
 
     ProcedureRegistry() {
+        this(CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS));
+    }
+
+    /**
+     * @param afterDrain runs a task once a removed provider has had time to finish its calls
+     */
+    ProcedureRegistry(Executor afterDrain) {
+        this.afterDrain = afterDrain;
         addBuiltIn(this::procedures, Providers.BUILT_IN);
     }
 
@@ -104,15 +126,19 @@ final class ProcedureRegistry implements ManagementCatalog {
         updateOperations();
     }
 
-    private static Map<String, ManagementProcedure> guardedByName(ManagementProcedures provider) {
-        return PluginGuard.guard(ManagementProcedures.class, provider).procedures().stream()
-                .collect(Collectors.toMap(it -> it.operation().name(), ProcedureRegistry::guard));
+    private Map<String, ManagementProcedure> guardedByName(ManagementProcedures provider) {
+        var guarded = PluginGuard.guard(ManagementProcedures.class, provider);
+        var removal = removals.computeIfAbsent(guarded, added -> new CompletableFuture<>());
+        return guarded.procedures().stream()
+                .collect(Collectors.toMap(it -> it.operation().name(), it -> guard(it, removal)));
     }
 
-    private static ManagementProcedure guard(ManagementProcedure procedure) {
+    private static ManagementProcedure guard(
+            ManagementProcedure procedure, CompletionStage<Payload> removal) {
+        var handler = PluginGuard.guard(ManagementProcedure.Handler.class, procedure.handler());
         return new ManagementProcedure(
                 procedure.operation(),
-                PluginGuard.guard(ManagementProcedure.Handler.class, procedure.handler()),
+                call -> handler.handle(call).applyToEither(removal, result -> result),
                 procedure.aggregator());
     }
 
@@ -120,6 +146,12 @@ final class ProcedureRegistry implements ManagementCatalog {
         builtIn.remove(provider);
         plugIns.remove(provider);
         updateOperations();
+        var removal = removals.remove(PluginGuard.guard(ManagementProcedures.class, provider));
+        if (removal != null) {
+            String message = "the procedure's bundle has stopped; the call may have taken effect";
+            var error = ManagementError.exception(WampError.UNAVAILABLE, message);
+            afterDrain.execute(() -> removal.completeExceptionally(error));
+        }
     }
 
     private synchronized void updateOperations() {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 class ProcedureRegistryTest {
     private final ProcedureRegistry registry = new ProcedureRegistry();
@@ -32,6 +35,29 @@ class ProcedureRegistryTest {
         assertThat(registry.find("weather.get")).isEmpty();
         assertThat(registry.find("ping")).isPresent();
         assertThat(registry.operations()).hasSize(3);
+    }
+
+    @Test
+    void failsCallsThatRemovedProviderDoesNotAnswer() {
+        var afterDrain = new ArrayList<Runnable>();
+        var draining = new ProcedureRegistry(afterDrain::add);
+        var answers = List.of(new CompletableFuture<Payload>(), new CompletableFuture<Payload>());
+        var next = answers.iterator();
+        ManagementProcedure slow =
+                new ManagementProcedure(procedure("slow", "Wait").operation(), call -> next.next());
+        ManagementProcedures provider = () -> List.of(slow);
+        draining.add(provider, Map.of());
+        var handler = draining.find("slow").orElseThrow().handler();
+        var answered = handler.handle(null);
+        var abandoned = handler.handle(null);
+
+        draining.remove(provider);
+        answers.getFirst().complete(Payload.of(1));
+        afterDrain.forEach(Runnable::run);
+
+        assertThat(answered).isCompleted();
+        assertThat(abandoned.toCompletableFuture().exceptionNow())
+                .hasMessageContaining("unavailable");
     }
 
     @Test
