@@ -1,6 +1,7 @@
 package io.patchbay.security.operation;
 
 import static io.patchbay.api.management.ManagementError.TOO_MANY_REQUESTS;
+import static io.patchbay.wamp.WampError.UNAVAILABLE;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementError;
@@ -148,13 +149,16 @@ public final class OperationExecutor implements AutoCloseable {
     private <T> CompletionStage<T> submit(
             Requester requester, Operation<T> operation, WriteOrigin origin) {
         var task = new Task<>(operation, origin, new CompletableFuture<>());
-        for (Task<?> dropped : queue.add(requester.realm(), requester.name(), 1, task)) {
-            String message =
-                    "the security operation queue is full (" + QUEUE_CAPACITY + " operations)";
-            dropped.future.completeExceptionally(
-                    ManagementError.exception(TOO_MANY_REQUESTS, message));
-        }
+        queue.add(requester.realm(), requester.name(), 1, task).forEach(this::reject);
         return task.future.minimalCompletionStage();
+    }
+
+    private void reject(Task<?> task) {
+        String full = "the security operation queue is full (" + QUEUE_CAPACITY + " operations)";
+        task.future.completeExceptionally(
+                queue.isClosed()
+                        ? ManagementError.exception(UNAVAILABLE, "the security bundle has stopped")
+                        : ManagementError.exception(TOO_MANY_REQUESTS, full));
     }
 
     /** An operation without a result. */
@@ -323,9 +327,10 @@ public final class OperationExecutor implements AutoCloseable {
         return records.realm(uri).orElseThrow(() -> Rejections.notFound("realm", uri));
     }
 
-    /** Stops the executor. Queued operations are not run. */
+    /** Stops the executor. Queued and later operations fail. */
     @Override
     public void close() {
         thread.interrupt();
+        queue.close().forEach(this::reject);
     }
 }

@@ -108,6 +108,21 @@ class OperationExecutorTest {
     }
 
     @Test
+    void failsQueuedAndLaterOperationsWhenClosed() {
+        var queued =
+                join(
+                        executor.submit(
+                                (transaction, changes) -> {
+                                    var waiting = executor.execute((next, more) -> {});
+                                    executor.close();
+                                    return waiting;
+                                }));
+
+        assertThat(queued).isCompletedExceptionally();
+        assertThat(executor.execute((transaction, changes) -> {})).isCompletedExceptionally();
+    }
+
+    @Test
     void realmUpdateAddsContentsAndKeepsOmittedFields() {
         join(groups.update(REALM, "ops", Map.of("meta", Map.of("floor", 1))));
         var jim = Map.of("username", "jim", "password", "very secret", "groups", List.of("dev"));

@@ -1,7 +1,10 @@
 package io.patchbay.management.wamp;
 
+import static io.patchbay.api.management.ManagementError.TOO_MANY_REQUESTS;
+import static io.patchbay.api.management.ManagementError.exception;
+import static io.patchbay.wamp.WampError.UNAVAILABLE;
+
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.management.ManagementError;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.concurrent.FairQueue;
@@ -25,7 +28,6 @@ final class ManagementExecutor implements ManagementDispatcher.Worker, AutoClose
     private final Thread thread =
             DedicatedEventLoop.daemonThreads("patchbay-management").newThread(this::run);
     private final ListenerRegistration watch;
-    private volatile boolean isClosed;
 
     private record Task(Runnable work, CompletableFuture<Void> done) {
         Task(Runnable work) {
@@ -54,17 +56,19 @@ final class ManagementExecutor implements ManagementDispatcher.Worker, AutoClose
     @Override
     public CompletionStage<Void> submit(Uri realm, Object client, long bytes, Runnable work) {
         var task = new Task(work);
-        for (Task dropped : queue.add(realm, client, CALL_BYTES + bytes, task)) {
-            dropped.done.completeExceptionally(
-                    ManagementError.exception(
-                            ManagementError.TOO_MANY_REQUESTS,
-                            "too many management calls are queued"));
-        }
+        queue.add(realm, client, CALL_BYTES + bytes, task).forEach(this::reject);
         return task.done;
     }
 
+    private void reject(Task task) {
+        task.done.completeExceptionally(
+                queue.isClosed()
+                        ? exception(UNAVAILABLE, "the management API has stopped")
+                        : exception(TOO_MANY_REQUESTS, "too many management calls are queued"));
+    }
+
     private void run() {
-        while (!isClosed) {
+        while (!queue.isClosed()) {
             try {
                 queue.take().run();
             } catch (InterruptedException e) {
@@ -73,10 +77,10 @@ final class ManagementExecutor implements ManagementDispatcher.Worker, AutoClose
         }
     }
 
-    /** Stops the thread and discards queued tasks. */
+    /** Stops the thread and fails queued and later tasks. */
     @Override
     public void close() {
-        isClosed = true;
+        queue.close().forEach(this::reject);
         watch.close();
         thread.interrupt();
     }

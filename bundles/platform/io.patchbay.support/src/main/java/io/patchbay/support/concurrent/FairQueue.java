@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 
 /**
  * A bounded queue of work that realms share. Realms are served in round-robin order, and so are the
@@ -28,6 +29,7 @@ public final class FairQueue<E> {
     private long weight;
     private int size;
     private boolean isMasterTurn = true;
+    private boolean isClosed;
 
     private record Entry<E>(E element, long weight) {}
 
@@ -52,9 +54,13 @@ public final class FairQueue<E> {
      * Adds an element.
      *
      * @param client identifies the requester within the realm, by {@code equals}
-     * @return the elements that were dropped for lack of room, which may include this one
+     * @return the elements that were dropped for lack of room, which may include this one, or this
+     *     one after {@link #close}
      */
     public synchronized List<E> add(Uri realm, Object client, long elementWeight, E element) {
+        if (isClosed) {
+            return List.of(element);
+        }
         RealmQueue<E> realmQueue = realms.computeIfAbsent(realm, key -> new RealmQueue<>());
         ClientQueue<E> clientQueue =
                 realmQueue.clients.computeIfAbsent(client, key -> new ClientQueue<>());
@@ -141,6 +147,16 @@ public final class FairQueue<E> {
 
     private RealmQueue<E> queueOf(Uri realm) {
         return Objects.requireNonNull(realms.get(realm));
+    }
+
+    /** Drops all further elements, and returns the queued ones, whose requesters still wait. */
+    public synchronized List<E> close() {
+        isClosed = true;
+        return Stream.generate(this::next).limit(size).toList();
+    }
+
+    public synchronized boolean isClosed() {
+        return isClosed;
     }
 
     /** Returns the number of elements. */
