@@ -56,7 +56,7 @@ final class ProcedureRegistry implements ManagementCatalog {
     private final Providers<ManagementProcedure> plugIns =
             new Providers<>(ManagementProcedure.class);
 
-    /** Fails the calls that a removed provider has not answered. The keys are guarded. */
+    /** For each provider, a future that fails its unanswered calls after its removal. */
     private final Map<ManagementProcedures, CompletableFuture<Payload>> removals =
             new ConcurrentHashMap<>();
 

@@ -54,8 +54,8 @@ public final class FairQueue<E> {
      * Adds an element.
      *
      * @param client identifies the requester within the realm, by {@code equals}
-     * @return the elements that were dropped for lack of room, which may include this one, or this
-     *     one after {@link #close}
+     * @return the elements that were dropped for lack of room, which may include this one. A closed
+     *     queue drops every new element
      */
     public synchronized List<E> add(Uri realm, Object client, long elementWeight, E element) {
         if (isClosed) {
