@@ -168,6 +168,11 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(reachableNames()).isEqualTo(names));
     }
 
+    /** Waits for the end of the discovery, which can follow the first link with a delay. */
+    void awaitReady() {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.unmetCondition()).isEmpty());
+    }
+
     Set<String> reachableNames() {
         var names = new TreeSet<String>();
         cluster.reachableNodes().forEach(node -> names.add(node.name()));

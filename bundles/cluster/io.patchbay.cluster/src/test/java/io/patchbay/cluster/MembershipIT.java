@@ -95,12 +95,12 @@ class MembershipIT {
     void discoversAllNodesThroughOneSeed() {
         ClusterNodeFixture b = start("b");
         ClusterNodeFixture c = start("c", "seeds", b.address());
-        ClusterNodeFixture a = start("a", "seeds", b.address());
+        ClusterNodeFixture a = start("a", "seeds", b.address(), "discovery.timeout", "1h");
 
         a.awaitReachable(b, c);
         b.awaitReachable(a, c);
         c.awaitReachable(a, b);
-        assertThat(a.cluster().isDiscovering()).isFalse();
+        a.awaitReady();
     }
 
     @Test
@@ -376,12 +376,14 @@ class MembershipIT {
         ClusterNodeFixture b = start("b", "seeds", a.address());
         a.awaitReachable(b);
         stop(a);
+        stop(b);
 
-        ClusterNodeFixture restarted = start("a");
+        ClusterNodeFixture restarted = start("a", "discovery.timeout", "1h");
+        assertThat(restarted.cluster().unmetCondition().orElseThrow()).contains("discovered");
 
-        assertThat(restarted.cluster().unmetCondition().orElse("already ready")).isNotEmpty();
-        restarted.awaitReachable(b);
-        assertThat(restarted.cluster().unmetCondition()).isEmpty();
+        start("b", "seeds", restarted.address());
+        restarted.awaitReady();
+        assertThat(restarted.reachableNames()).containsExactly("a", "b");
     }
 
     @Test
