@@ -9,6 +9,7 @@ import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 
@@ -19,7 +20,6 @@ import org.slf4j.LoggerFactory;
 import java.net.URI;
 import java.text.ParseException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -167,9 +167,7 @@ public final class IssuerClient implements AutoCloseable {
             if (!(Json.readSmall(response.body()) instanceof Map<?, ?> map)) {
                 throw new IssuerException(uri + " did not return a JSON object");
             }
-            var object = new LinkedHashMap<String, Object>();
-            map.forEach((key, value) -> object.put(String.valueOf(key), value));
-            return object;
+            return JsonValues.toMap(map);
         } catch (InvalidJsonException e) {
             throw new IssuerException(uri + " returned invalid JSON");
         }

@@ -3,7 +3,7 @@ package io.patchbay.bridge;
 import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.support.JsonValues;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.spec.SecretReferences;
 
 import org.jspecify.annotations.Nullable;

@@ -8,11 +8,11 @@ import io.patchbay.bridge.config.LinkSecretResolver;
 import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
+import io.patchbay.json.JsonValues;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 

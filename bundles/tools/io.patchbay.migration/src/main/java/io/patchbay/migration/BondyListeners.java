@@ -1,5 +1,7 @@
 package io.patchbay.migration;
 
+import io.patchbay.json.JsonValues;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -132,7 +134,7 @@ final class BondyListeners {
         String origins = origins(prefix);
         for (String transport : List.of("websocket", "longpoll", "sse")) {
             result.settings("transport." + transport + "-" + listener)
-                    .putAll(Documents.object("listener", listener, "origins", origins));
+                    .putAll(JsonValues.object("listener", listener, "origins", origins));
         }
         Map<String, Object> webSocket = result.settings("transport.websocket-" + listener);
         ping("wamp.websocket.", webSocket);

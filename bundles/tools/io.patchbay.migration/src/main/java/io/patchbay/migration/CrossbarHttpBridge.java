@@ -1,6 +1,6 @@
 package io.patchbay.migration;
 
-import static io.patchbay.migration.Documents.object;
+import static io.patchbay.json.JsonValues.object;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.Json;

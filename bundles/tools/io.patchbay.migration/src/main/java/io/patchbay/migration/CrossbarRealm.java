@@ -5,6 +5,7 @@ import static io.patchbay.migration.GrantTranslator.denyPrefixes;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Identity;
+import io.patchbay.json.JsonValues;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -191,7 +192,7 @@ final class CrossbarRealm {
         listenersByAuthenticator
                 .keySet()
                 .forEach(authenticator -> methods.add(authenticator.method));
-        var realm = Documents.object("uri", uri, "conventions", "crossbar");
+        var realm = JsonValues.object("uri", uri, "conventions", "crossbar");
         realm.put("authmethods", List.copyOf(methods));
         if (hasLogin("ticket")) {
             realm.put("static_tickets", true);
@@ -199,7 +200,7 @@ final class CrossbarRealm {
         if (hasLogin("wampcra")) {
             realm.put(
                     "password_opts",
-                    Documents.object("protocol", "cra", "params", Map.of("kdf", "none")));
+                    JsonValues.object("protocol", "cra", "params", Map.of("kdf", "none")));
         }
         addDisclosure(realm, "call", "caller_disclosure");
         addDisclosure(realm, "publish", "publisher_disclosure");
@@ -246,7 +247,7 @@ final class CrossbarRealm {
         listenersByAuthenticator.forEach(
                 (authenticator, listeners) -> {
                     var json =
-                            Documents.object(
+                            JsonValues.object(
                                     "procedure",
                                     authenticator.procedure,
                                     "listeners",
@@ -298,7 +299,7 @@ final class CrossbarRealm {
             String uri = rule.getString("uri");
             String match = rule.getString("match", "exact");
             int maxEvents = rule.getInt("limit", limit, 1, Integer.MAX_VALUE);
-            rules.add(Documents.object("uri", uri, "match", match, "events_max", maxEvents));
+            rules.add(JsonValues.object("uri", uri, "match", match, "events_max", maxEvents));
         }
         return rules;
     }
@@ -334,7 +335,7 @@ final class CrossbarRealm {
             }
         }
         realm.putAll(
-                Documents.object(
+                JsonValues.object(
                         "role_authorizers", roleAuthorizers, "groups", groups, "grants", grants));
     }
 
@@ -357,7 +358,7 @@ final class CrossbarRealm {
         for (Login login : logins().toList()) {
             Map<String, Object> user =
                     users.computeIfAbsent(
-                            login.authid(), name -> Documents.object("username", name));
+                            login.authid(), name -> JsonValues.object("username", name));
             user.put("groups", List.of(group(login.role())));
             if (login.password().isEmpty()) {
                 user.put("authorized_keys", List.copyOf(login.keys()));

@@ -1,6 +1,7 @@
 package io.patchbay.migration;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.json.JsonValues;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -307,7 +308,7 @@ final class CrossbarTransports {
             return;
         }
         Map<String, Object> settings = newInstance("transport.longpoll");
-        settings.putAll(Documents.object("listener", listener, "path", path));
+        settings.putAll(JsonValues.object("listener", listener, "path", path));
         settings.put("origins", "*");
         ConfigReader options = service.getSection("options");
         settings.put("poll.timeout", timeout(options, "request_timeout", 10, "s"));
@@ -324,7 +325,7 @@ final class CrossbarTransports {
         }
         ConfigReader options = service.getSection("options");
         Map<String, Object> settings = newInstance("staticfiles");
-        settings.putAll(Documents.object("listener", listener, "path", path));
+        settings.putAll(JsonValues.object("listener", listener, "path", path));
         settings.put("directory", path(service.get("directory")));
         if (!path.equals("/")) {
             staticPrefixes.add(listener + path + "/");
@@ -368,7 +369,7 @@ final class CrossbarTransports {
         Map<String, Object> settings = webSocketSettings(service.getSection("options"));
         settings.put("listener", listener);
         String component = "transport.websocket-" + nextInstanceName("transport.websocket");
-        var paths = Documents.object(component, path);
+        var paths = JsonValues.object(component, path);
         if (includesSubpaths) {
             paths.put(component + "-subpaths", join(path, "*"));
         }
@@ -385,7 +386,7 @@ final class CrossbarTransports {
 
     /** Crossbar neither pings nor compresses unless it is told to. */
     private Map<String, Object> webSocketSettings(ConfigReader options) {
-        var settings = Documents.object("origins", origins(options));
+        var settings = JsonValues.object("origins", origins(options));
         int pingInterval = options.getInt("auto_ping_interval", 0, 0, Integer.MAX_VALUE);
         settings.put("ping.interval", Documents.duration(pingInterval));
         settings.put("ping.timeout", timeout(options, "auto_ping_timeout", 0, "ms"));

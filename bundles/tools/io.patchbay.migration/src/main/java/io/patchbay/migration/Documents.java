@@ -4,6 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -69,18 +70,9 @@ final class Documents {
         return object.get(key).optionalItems("an array");
     }
 
-    /** Returns a mutable, ordered object with the given alternating keys and values. */
-    static Map<String, Object> object(Object... keysAndValues) {
-        var object = new LinkedHashMap<String, Object>();
-        for (int i = 0; i < keysAndValues.length; i += 2) {
-            object.put((String) keysAndValues[i], keysAndValues[i + 1]);
-        }
-        return object;
-    }
-
     /** Returns a mutable source of the realm file. */
     static Map<String, Object> source(String method, String usernames, String cidr) {
-        return object("usernames", usernames, "authmethod", method, "cidr", cidr);
+        return JsonValues.object("usernames", usernames, "authmethod", method, "cidr", cidr);
     }
 
     /** Returns a duration as the value of a setting. */

@@ -1,5 +1,6 @@
 package io.patchbay.migration;
 
+import io.patchbay.json.JsonValues;
 import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.Uri;
 
@@ -39,14 +40,14 @@ final class GrantTranslator {
 
     private record Resource(String uri, String match) {
         Map<String, Object> toJson() {
-            return Documents.object("uri", uri, "match", match);
+            return JsonValues.object("uri", uri, "match", match);
         }
     }
 
     private record Grant(String effect, Collection<Resource> resources) {
         Map<String, Object> toJson(List<String> roles, List<String> permissions) {
             var json =
-                    Documents.object("roles", roles, "effect", effect, "permissions", permissions);
+                    JsonValues.object("roles", roles, "effect", effect, "permissions", permissions);
             json.put("resources", resources.stream().map(Resource::toJson).toList());
             return json;
         }

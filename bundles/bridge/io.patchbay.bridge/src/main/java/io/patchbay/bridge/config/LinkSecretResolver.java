@@ -1,6 +1,6 @@
 package io.patchbay.bridge.config;
 
-import io.patchbay.bridge.support.JsonValues;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.spec.SecretReferences;
 
 import java.util.LinkedHashMap;

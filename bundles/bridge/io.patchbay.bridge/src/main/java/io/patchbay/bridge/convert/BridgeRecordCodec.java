@@ -2,9 +2,9 @@ package io.patchbay.bridge.convert;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHeader;
-import io.patchbay.bridge.support.JsonValues;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

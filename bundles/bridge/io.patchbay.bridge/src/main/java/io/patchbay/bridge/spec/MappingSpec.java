@@ -5,7 +5,7 @@ import static io.patchbay.support.spec.RecordBinder.require;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.support.DeliveryPolicy;
-import io.patchbay.bridge.support.JsonValues;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.spec.IgnoredKeys;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.LetterCase;
@@ -14,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,11 +98,8 @@ record ContentType(String type, String charsetName) {
         return switch (value) {
             case byte[] bytes -> bytes;
             case String text -> encodeText(text);
-            case Map<?, ?> map when type.equals(FORM) -> {
-                var fields = new LinkedHashMap<String, @Nullable Object>();
-                map.forEach((name, field) -> fields.put(String.valueOf(name), field));
-                yield UrlBuilder.form(fields).getBytes(UTF_8);
-            }
+            case Map<?, ?> map when type.equals(FORM) ->
+                    UrlBuilder.form(JsonValues.toMap(map)).getBytes(UTF_8);
             case null, default ->
                     charset().equals(UTF_8)
                             ? Json.write(value)

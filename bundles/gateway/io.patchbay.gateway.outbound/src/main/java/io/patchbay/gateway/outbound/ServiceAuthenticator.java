@@ -10,11 +10,10 @@ import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.http.HeaderBuilder;
 import io.patchbay.support.http.TokenCache;
 import io.patchbay.support.http.UrlBuilder;
-
-import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,11 +181,11 @@ final class ServiceAuthenticator implements AutoCloseable {
         } catch (InvalidJsonException e) {
             throw unavailable("the response is not JSON");
         }
-        if (!(valueAtPath(json, fetch.tokenPath()) instanceof String token)) {
+        if (!(JsonValues.get(json, fetch.tokenPath()) instanceof String token)) {
             throw unavailable("the response does not contain a token");
         }
         Duration lifetime =
-                valueAtPath(json, fetch.expiresInPath()) instanceof Number seconds
+                JsonValues.get(json, fetch.expiresInPath()) instanceof Number seconds
                         ? Duration.ofSeconds(seconds.longValue())
                         : auth.cache().defaultTtl();
         return new TokenCache.Token(token, lifetime);
@@ -197,14 +196,6 @@ final class ServiceAuthenticator implements AutoCloseable {
                 new OutboundException(
                         OutboundException.Reason.CREDENTIALS,
                         "failed to obtain an access token: " + reason));
-    }
-
-    private static @Nullable Object valueAtPath(@Nullable Object value, String path) {
-        Object found = value;
-        for (String key : path.split("\\.")) {
-            found = found instanceof Map<?, ?> map ? map.get(key) : null;
-        }
-        return found;
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.json.JsonValues;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -41,7 +41,7 @@ public final class UnknownFields {
      */
     static Map<String, Object> carryOver(
             Map<?, ?> stored, Map<?, ?> replacement, Predicate<Object> hasUnknownField) {
-        Map<String, Object> result = mutableCopy(replacement);
+        Map<String, Object> result = JsonValues.toMap(replacement);
         stored.forEach(
                 (name, value) -> {
                     String key = String.valueOf(name);
@@ -73,14 +73,14 @@ public final class UnknownFields {
     }
 
     private static Map<String, Object> with(Map<?, ?> object, String key, Object value) {
-        Map<String, Object> copy = mutableCopy(object);
+        Map<String, Object> copy = JsonValues.toMap(object);
         copy.put(key, value);
         return copy;
     }
 
     private static Map<String, Object> copy(
             ConfigReader parsed, Map<?, ?> target, boolean isSameRecord) {
-        Map<String, Object> result = mutableCopy(target);
+        Map<String, Object> result = JsonValues.toMap(target);
         if (parsed.value() instanceof Map<?, ?> source) {
             parsed.unusedKeys().forEach(key -> copy(source, result, path(key), isSameRecord));
         }
@@ -97,18 +97,12 @@ public final class UnknownFields {
         if (path.size() == 1) {
             target.putIfAbsent(key, stored);
         } else if (stored instanceof Map<?, ?> from && target.get(key) instanceof Map<?, ?> to) {
-            Map<String, Object> object = mutableCopy(to);
+            Map<String, Object> object = JsonValues.toMap(to);
             copy(from, object, path.subList(1, path.size()), isSameRecord);
             target.put(key, object);
         } else if (isSameRecord) {
             target.put(key, stored); // an array, or an object that the encoder omits or abbreviates
         }
-    }
-
-    private static Map<String, Object> mutableCopy(Map<?, ?> object) {
-        var copy = new LinkedHashMap<String, Object>();
-        object.forEach((key, value) -> copy.put(String.valueOf(key), value));
-        return copy;
     }
 
     /** Splits a JSON pointer. */

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Invocation;
-import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.pki.Pem;
 import io.patchbay.support.http.PercentEncoding;
 
@@ -132,7 +132,7 @@ public final class AdminClient {
                                 List.of(arguments),
                                 "kwargs",
                                 keywords));
-        List<?> results = Values.array(Values.get(result, "args"));
+        List<?> results = JsonValues.asArray(JsonValues.get(result, "args"));
         return results.isEmpty() ? null : results.getFirst();
     }
 
@@ -240,10 +240,10 @@ public final class AdminClient {
 
     private CommandException error(int status, @Nullable Object body) {
         String message =
-                Values.get(body, "message") instanceof String text
+                JsonValues.get(body, "message") instanceof String text
                         ? text.replace("set 'force'", "add --force")
                         : "the router responded with status " + status;
-        if ("wamp.error.no_such_procedure".equals(Values.get(body, "code"))) {
+        if ("wamp.error.no_such_procedure".equals(JsonValues.get(body, "code"))) {
             return new CommandException(
                     ExitCode.FAILURE,
                     message,

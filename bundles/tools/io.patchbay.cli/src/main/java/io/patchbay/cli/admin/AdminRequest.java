@@ -10,6 +10,7 @@ import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PercentEncoding;
 
@@ -240,7 +241,7 @@ final class AdminRequest {
                             Map<String, @Nullable Object> body =
                                     call.invocation.has(FILE)
                                             ? readFile(call.invocation)
-                                            : Values.object(call.client.get(call.path));
+                                            : JsonValues.toMap(call.client.get(call.path));
                             applyAssignments(call.invocation, body);
                             return call.client.send(method, call.path, body);
                         });
@@ -253,13 +254,13 @@ final class AdminRequest {
     AdminRequest keepsMembersOf(String field) {
         return exchange(
                 call -> {
-                    Map<String, @Nullable Object> body = Values.object(call.body);
+                    Map<String, @Nullable Object> body = JsonValues.toMap(call.body);
                     boolean setsMember =
                             call.invocation.all(SET).stream()
                                     .anyMatch(pair -> pair.startsWith(field + "."));
                     if (setsMember && !call.invocation.has(FILE)) {
                         String resource = call.path.split("\\?", 2)[0];
-                        body.put(field, Values.get(call.client.get(resource), field));
+                        body.put(field, JsonValues.get(call.client.get(resource), field));
                         applyAssignments(call.invocation, body);
                     }
                     return call.client.send(method, call.path, body);
@@ -440,8 +441,8 @@ final class AdminRequest {
      * Fails if a request to remove access changed nothing, and warns if it had a partial effect.
      */
     private static void checkEffect(Invocation invocation, @Nullable Object result) {
-        if (Values.get(result, "changed") instanceof Boolean isChanged
-                && Values.get(result, "message") instanceof String message) {
+        if (JsonValues.get(result, "changed") instanceof Boolean isChanged
+                && JsonValues.get(result, "message") instanceof String message) {
             if (!isChanged) {
                 throw new CommandException(ExitCode.NOT_FOUND, "nothing was changed: " + message);
             }
@@ -504,7 +505,7 @@ final class AdminRequest {
             if (!items.isEmpty()) {
                 appendQuery(target, "after", Values.text(items.getLast(), key));
             }
-            List<?> page = Values.array(call.client.get(target.toString()));
+            List<?> page = JsonValues.asArray(call.client.get(target.toString()));
             items.addAll(page);
             // A page of large entries can be short without being the last.
             if (page.isEmpty()) {
@@ -518,7 +519,7 @@ final class AdminRequest {
         if (renderer != null && !invocation.has(Option.JSON)) {
             renderer.print(invocation, result);
         } else if (table != null) {
-            table.print(invocation, Values.array(result));
+            table.print(invocation, JsonValues.asArray(result));
         } else if (result != null) {
             invocation.terminal().println(Json.indented(result));
         }
@@ -535,7 +536,7 @@ final class AdminRequest {
             String time = "%tT".formatted(LocalTime.now());
             try {
                 Object result = fetch(prepare(invocation, connection));
-                Object rows = Objects.requireNonNull(table).rows(Values.array(result));
+                Object rows = Objects.requireNonNull(table).rows(JsonValues.asArray(result));
                 if (!rows.equals(shown)) {
                     terminal.info((shown == null ? "" : "\n") + time);
                     print(invocation, result);

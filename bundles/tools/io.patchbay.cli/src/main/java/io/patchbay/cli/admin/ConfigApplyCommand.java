@@ -8,6 +8,7 @@ import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -67,17 +68,17 @@ public final class ConfigApplyCommand {
     }
 
     private static List<?> fetchPlans(AdminClient client) throws IOException, InterruptedException {
-        List<?> plans = Values.array(client.get(PLANS));
+        List<?> plans = JsonValues.asArray(client.get(PLANS));
         for (int attempt = 1; plans.isEmpty() && attempt < ATTEMPTS; attempt++) {
             Thread.sleep(ATTEMPT_INTERVAL);
-            plans = Values.array(client.get(PLANS));
+            plans = JsonValues.asArray(client.get(PLANS));
         }
         return plans;
     }
 
     private static void print(Invocation invocation, Object plan) {
         invocation.terminal().println("Plan for " + fileOf(plan) + ":");
-        STEPS.print(invocation, Values.array(Values.get(plan, "steps")));
+        STEPS.print(invocation, JsonValues.asArray(JsonValues.get(plan, "steps")));
         String omitted = Values.text(plan, "omitted_steps");
         if (!omitted.equals("0")) {
             invocation.terminal().println("and " + omitted + " more changes");

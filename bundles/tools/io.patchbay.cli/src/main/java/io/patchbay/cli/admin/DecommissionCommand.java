@@ -4,6 +4,7 @@ import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Values;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,8 @@ final class DecommissionCommand {
     }
 
     private static boolean isRemoved(AdminRequest.Call call, String node) throws IOException {
-        return Values.array(Values.get(call.client().get("/cluster"), "removed")).contains(node);
+        return JsonValues.asArray(JsonValues.get(call.client().get("/cluster"), "removed"))
+                .contains(node);
     }
 
     private static void follow(AdminRequest.Call call, String node)
@@ -65,7 +67,7 @@ final class DecommissionCommand {
         while (isConnectedNode || !isRemoved(call, node)) {
             Object status = poll(call, isConnectedNode);
             String state = Values.text(status, "state");
-            List<?> reasons = Values.array(Values.get(status, "reasons"));
+            List<?> reasons = JsonValues.asArray(JsonValues.get(status, "reasons"));
             if (state.isEmpty()) {
                 throw CommandException.failure("node " + node + " did not report its state");
             } else if (state.equals("member")) {

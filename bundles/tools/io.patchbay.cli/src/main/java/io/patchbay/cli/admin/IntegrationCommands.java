@@ -14,6 +14,7 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -107,7 +108,7 @@ public final class IntegrationCommands {
                         ? Values.parseObject(file, content)
                         : new AdminClient.Yaml(text);
         Object result = call.client().send("POST", call.path(), body);
-        for (Object warning : Values.array(Values.get(result, "warnings"))) {
+        for (Object warning : JsonValues.asArray(JsonValues.get(result, "warnings"))) {
             terminal.info("Warning: " + warning);
         }
         return result;
@@ -237,7 +238,7 @@ public final class IntegrationCommands {
         Object byName =
                 call.client()
                         .callOn(call.invocation().find(Nodes.ALL), "bondy.router.bridge.status");
-        return Values.object(byName).values().stream().toList();
+        return JsonValues.toMap(byName).values().stream().toList();
     }
 
     /** Adds the realm and the action that the options imply. */
@@ -248,10 +249,10 @@ public final class IntegrationCommands {
             throw CommandException.usage("one of --topic, --from and --file is required");
         }
         String realm = isInbound ? "action.realm" : "match.realm";
-        if (invocation.has(Connection.REALM) || Values.get(mapping, realm) == null) {
+        if (invocation.has(Connection.REALM) || JsonValues.get(mapping, realm) == null) {
             Values.put(mapping, realm, connection.realm());
         }
-        if (isInbound && Values.get(mapping, "action.type") == null) {
+        if (isInbound && JsonValues.get(mapping, "action.type") == null) {
             Values.put(mapping, "action.type", "wamp_publish");
         }
         mapping.putIfAbsent("action", Map.of());
@@ -261,7 +262,7 @@ public final class IntegrationCommands {
      * Fails if the link does not exist. The router would accept the mapping and wait for the link.
      */
     private static @Nullable Object addMapping(AdminRequest.Call call) throws IOException {
-        if (Values.get(call.body(), "bridge") instanceof String link) {
+        if (JsonValues.get(call.body(), "bridge") instanceof String link) {
             try {
                 call.client().get("/bridge_links/" + PercentEncoding.encode(link));
             } catch (CommandException e) {
@@ -281,9 +282,9 @@ public final class IntegrationCommands {
         Object link = call.send("POST");
         String connector = Values.text(link, "connector");
         try {
-            for (Object feature : Values.array(call.client().get("/features"))) {
-                if (connector.equals(Values.get(feature, "name"))
-                        && Boolean.FALSE.equals(Values.get(feature, "installed"))
+            for (Object feature : JsonValues.asArray(call.client().get("/features"))) {
+                if (connector.equals(JsonValues.get(feature, "name"))
+                        && Boolean.FALSE.equals(JsonValues.get(feature, "installed"))
                         && !isDeployed(call, feature)) {
                     call.invocation()
                             .terminal()
@@ -300,9 +301,9 @@ public final class IntegrationCommands {
     }
 
     private static boolean isDeployed(AdminRequest.Call call, Object feature) throws IOException {
-        List<?> bundles = Values.array(Values.get(feature, "bundles"));
-        return Values.array(call.client().get("/bundles")).stream()
-                .anyMatch(bundle -> bundles.contains(Values.get(bundle, "name")));
+        List<?> bundles = JsonValues.asArray(JsonValues.get(feature, "bundles"));
+        return JsonValues.asArray(call.client().get("/bundles")).stream()
+                .anyMatch(bundle -> bundles.contains(JsonValues.get(bundle, "name")));
     }
 
     private static Command links() {

@@ -12,6 +12,7 @@ import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Values;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -84,8 +85,8 @@ public final class NodeCommands {
         nodes.add(
                 new TreeMap<>(
                         Map.of("node", name, "state", stateOf(self, "self"), "address", address)));
-        for (Object link : Values.array(call.send("GET"))) {
-            Map<String, @Nullable Object> node = Values.object(link);
+        for (Object link : JsonValues.asArray(call.send("GET"))) {
+            Map<String, @Nullable Object> node = JsonValues.toMap(link);
             String absence = Boolean.TRUE.equals(node.get("left")) ? "left" : "unreachable";
             node.put(
                     "state",
@@ -97,7 +98,7 @@ public final class NodeCommands {
     }
 
     private static String stateOf(@Nullable Object node, String usual) {
-        return Boolean.TRUE.equals(Values.get(node, "leaving")) ? "leaving" : usual;
+        return Boolean.TRUE.equals(JsonValues.get(node, "leaving")) ? "leaving" : usual;
     }
 
     public static Command backup() {
@@ -164,7 +165,7 @@ public final class NodeCommands {
 
         Table states = Table.of("name", "version", "state", "source", "reason");
         AdminRequest.Renderer renderer =
-                (invocation, result) -> states.print(invocation, Values.array(result));
+                (invocation, result) -> states.print(invocation, JsonValues.asArray(result));
         return group(
                 "bundle",
                 "Inspect and deploy bundles.",
@@ -211,8 +212,8 @@ public final class NodeCommands {
         if (!unanswered.isEmpty()) {
             call.invocation().reportUnanswered(unanswered);
         }
-        Object differences = Values.get(comparison, "differences");
-        if (!Values.array(differences).isEmpty()) {
+        Object differences = JsonValues.get(comparison, "differences");
+        if (!JsonValues.asArray(differences).isEmpty()) {
             call.invocation().setExitCode(ExitCode.FAILURE.value());
         }
         return differences;

@@ -2,6 +2,7 @@ package io.patchbay.cli.admin;
 
 import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Values;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,8 @@ final class Nodes {
     /** Returns the rows of a list, each with its node. */
     static List<Map<String, @Nullable Object>> rows(AdminRequest.Call call, @Nullable Object list) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        for (Object item : Values.array(list)) {
-            Map<String, @Nullable Object> row = Values.object(item);
+        for (Object item : JsonValues.asArray(list)) {
+            Map<String, @Nullable Object> row = JsonValues.toMap(item);
             row.putIfAbsent(NODE, call.invocation().get(ALL));
             rows.add(row);
         }
@@ -58,11 +59,11 @@ final class Nodes {
     /** In a table, follows each total with the rows in its member {@code nodes}. */
     static List<?> withBreakdown(AdminRequest.Call call, @Nullable Object totals) {
         if (call.invocation().has(Option.JSON)) {
-            return Values.array(totals);
+            return JsonValues.asArray(totals);
         }
         var rows = new ArrayList<Object>();
         for (Map<String, @Nullable Object> total : rows(call, totals)) {
-            List<?> nodes = Values.array(total.get("nodes"));
+            List<?> nodes = JsonValues.asArray(total.get("nodes"));
             if (nodes.size() != 1) {
                 rows.add(total);
             }

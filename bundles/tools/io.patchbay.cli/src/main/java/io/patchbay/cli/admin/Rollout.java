@@ -5,6 +5,7 @@ import static io.patchbay.support.http.PercentEncoding.encode;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Values;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -97,11 +98,13 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
         return new Comparison(
                 names(cluster, "nodes"),
                 names(cluster, "unanswered_nodes"),
-                !Values.array(Values.get(cluster, "differences")).isEmpty());
+                !JsonValues.asArray(JsonValues.get(cluster, "differences")).isEmpty());
     }
 
     private static List<String> names(@Nullable Object cluster, String member) {
-        return Values.array(Values.get(cluster, member)).stream().map(Values::text).toList();
+        return JsonValues.asArray(JsonValues.get(cluster, member)).stream()
+                .map(Values::text)
+                .toList();
     }
 
     private List<Checkpoint> prepare(String bundle, List<String> nodes) throws IOException {
@@ -116,7 +119,7 @@ record Rollout(Client client, Kind kind, Consumer<String> progress) {
                                 Values.text(state, "id"),
                                 Values.text(state, "running"),
                                 Values.text(state, "previous"),
-                                Boolean.TRUE.equals(Values.get(state, "deployed"))));
+                                Boolean.TRUE.equals(JsonValues.get(state, "deployed"))));
             } catch (CommandException e) {
                 throw failure(node, e, "No node was changed.");
             }

@@ -15,6 +15,7 @@ import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -304,8 +305,8 @@ public final class SecurityCommands {
     /** Adds the default effect, which the API omits. */
     private static List<Object> withEffects(@Nullable Object grants) {
         var result = new ArrayList<Object>();
-        for (Object grant : Values.array(grants)) {
-            Map<String, @Nullable Object> fields = Values.object(grant);
+        for (Object grant : JsonValues.asArray(grants)) {
+            Map<String, @Nullable Object> fields = JsonValues.toMap(grant);
             fields.putIfAbsent("effect", "allow");
             result.add(fields);
         }
@@ -321,7 +322,7 @@ public final class SecurityCommands {
     }
 
     private static boolean isAllowed(@Nullable Object decision) {
-        return Boolean.TRUE.equals(Values.get(decision, "allowed"));
+        return Boolean.TRUE.equals(JsonValues.get(decision, "allowed"));
     }
 
     private static void printDecision(Invocation invocation, @Nullable Object decision) {
@@ -331,7 +332,7 @@ public final class SecurityCommands {
                         + Values.text(decision, "message"));
         String roles = Values.text(decision, "roles");
         terminal.println("Roles: " + (roles.isEmpty() ? "(none)" : roles));
-        List<Object> grants = withEffects(Values.get(decision, "grants"));
+        List<Object> grants = withEffects(JsonValues.get(decision, "grants"));
         if (!grants.isEmpty()) {
             terminal.println("Matching grants:");
             GRANT_TABLE.print(invocation, grants);

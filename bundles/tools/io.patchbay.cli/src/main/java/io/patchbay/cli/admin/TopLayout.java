@@ -3,6 +3,7 @@ package io.patchbay.cli.admin;
 import io.patchbay.cli.command.Screen;
 import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Values;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -62,13 +63,13 @@ record TopLayout(List<String> required, List<String> optional) {
 
     /** Returns lines that neither wrap nor scroll, which would hide the busiest rows. */
     List<String> render(List<?> items, @Nullable Object totals, String sort, Screen.Size screen) {
-        Object latest = abbreviate(Values.array(Values.get(totals, "history")).getLast());
+        Object latest = abbreviate(JsonValues.asArray(JsonValues.get(totals, "history")).getLast());
         var lines = new ArrayList<String>();
         lines.add(
                 "%tT  nodes: %d  sessions: %s  (press q to quit)"
                         .formatted(
                                 LocalTime.now(),
-                                Values.array(Values.get(totals, "nodes")).size(),
+                                JsonValues.asArray(JsonValues.get(totals, "nodes")).size(),
                                 Values.text(latest, "sessions")));
         lines.add(
                 "calls/s: %s  errors/s: %s  publications/s: %s  drops/s: %s"
@@ -91,7 +92,7 @@ record TopLayout(List<String> required, List<String> optional) {
 
     /** Returns a row with short numbers, such as 1.23M, and one column for what is pending. */
     private static Map<String, @Nullable Object> abbreviate(Object item) {
-        Map<String, @Nullable Object> row = Values.object(item);
+        Map<String, @Nullable Object> row = JsonValues.toMap(item);
         row.replaceAll(
                 (key, value) ->
                         value instanceof Number number && !key.equals("session")

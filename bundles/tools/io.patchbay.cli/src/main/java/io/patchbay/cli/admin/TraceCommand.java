@@ -7,6 +7,7 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -116,7 +117,7 @@ public final class TraceCommand {
     private void follow(String path, long count) throws IOException, InterruptedException {
         long remaining = count;
         Object previous = Map.of("cursor", "", "skipped", 0L, "running", true);
-        while (Boolean.TRUE.equals(Values.get(previous, "running"))
+        while (Boolean.TRUE.equals(JsonValues.get(previous, "running"))
                 && remaining > 0
                 && !terminal.isOutputClosed()) {
             Thread.sleep(POLL_INTERVAL);
@@ -125,7 +126,7 @@ public final class TraceCommand {
                             path
                                     + "?after="
                                     + PercentEncoding.encode(Values.text(previous, "cursor")));
-            List<?> steps = Values.array(Values.get(page, "steps"));
+            List<?> steps = JsonValues.asArray(JsonValues.get(page, "steps"));
             steps.stream().limit(remaining).forEach(this::print);
             remaining -= steps.size();
             if (differs(previous, page, "skipped")) {
@@ -168,10 +169,10 @@ public final class TraceCommand {
 
     private static String peer(Object step) {
         String direction = Values.text(step, "step").equals("answered") ? "<- " : "-> ";
-        if (Values.get(step, "peer_node") != null) {
+        if (JsonValues.get(step, "peer_node") != null) {
             return direction + "node " + Values.text(step, "peer_node");
         }
-        return Values.get(step, "peer_session") == null
+        return JsonValues.get(step, "peer_session") == null
                 ? ""
                 : direction
                         + Values.text(step, "peer_authid")

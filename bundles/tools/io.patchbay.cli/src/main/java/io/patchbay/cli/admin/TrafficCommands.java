@@ -9,6 +9,7 @@ import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -194,7 +195,7 @@ public final class TrafficCommands {
             do {
                 Object result = client.get(path);
                 Object totals = view.path.isEmpty() ? result : client.get(totalsPath);
-                List<?> items = Values.array(Values.get(result, view.member));
+                List<?> items = JsonValues.asArray(JsonValues.get(result, view.member));
                 screen.show(view.layout().render(items, totals, sort, screen.size()));
                 warnIfIncomplete(terminal, result);
             } while (!terminal.isOutputClosed() && !screen.awaitQuit(REFRESH_INTERVAL));
@@ -243,7 +244,7 @@ public final class TrafficCommands {
             terminal.err().println(String.join("\t", view.table.columns()));
             terminal.err().flush();
         }
-        view.table.print(invocation, Values.array(Values.get(result, view.member)));
+        view.table.print(invocation, JsonValues.asArray(JsonValues.get(result, view.member)));
     }
 
     static void warnIfIncomplete(Terminal terminal, @Nullable Object result) {
@@ -257,12 +258,12 @@ public final class TrafficCommands {
      * Returns a session with its traffic, or without if that is unavailable to this user or node.
      */
     static Object sessionWithTraffic(AdminRequest.Call call) throws IOException {
-        Map<String, @Nullable Object> session = Values.object(call.send("GET"));
+        Map<String, @Nullable Object> session = JsonValues.toMap(call.send("GET"));
         int start = call.path().lastIndexOf("/sessions/");
         try {
             String path =
                     call.path().substring(0, start) + "/traffic" + call.path().substring(start);
-            Values.object(call.client().get(path)).forEach(session::putIfAbsent);
+            JsonValues.toMap(call.client().get(path)).forEach(session::putIfAbsent);
             session.remove("unanswered_nodes");
         } catch (CommandException e) {
             call.invocation()

@@ -1,6 +1,7 @@
 package io.patchbay.cli.command;
 
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -64,10 +65,10 @@ public record Table(List<String> columns) {
     /** A path whose first key names an array selects a member of each element. */
     private static @Nullable Object valueAt(Object item, String path) {
         String[] keys = path.split("\\.", 2);
-        if (keys.length == 2 && Values.get(item, keys[0]) instanceof List<?> elements) {
+        if (keys.length == 2 && JsonValues.get(item, keys[0]) instanceof List<?> elements) {
             return elements.stream().map(element -> Values.text(element, keys[1])).toList();
         }
-        return Values.get(item, path);
+        return JsonValues.get(item, path);
     }
 
     private static String cell(Object item, String column) {

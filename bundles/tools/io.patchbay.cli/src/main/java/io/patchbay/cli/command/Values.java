@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ public final class Values {
     public static Map<String, @Nullable Object> parseObject(String source, byte[] json) {
         try {
             if (Json.read(json) instanceof Map<?, ?> object) {
-                return object(object);
+                return JsonValues.toMap(object);
             }
         } catch (InvalidJsonException e) {
             throw CommandException.usage(source + ": " + e.getMessage());
@@ -60,29 +61,6 @@ public final class Values {
         return values;
     }
 
-    /** Returns a modifiable copy of an object, or an empty map for any other value. */
-    public static Map<String, @Nullable Object> object(@Nullable Object value) {
-        var copy = new LinkedHashMap<String, @Nullable Object>();
-        if (value instanceof Map<?, ?> map) {
-            map.forEach((key, member) -> copy.put(String.valueOf(key), member));
-        }
-        return copy;
-    }
-
-    /** Returns an array, or an empty list for any other value. */
-    public static List<?> array(@Nullable Object value) {
-        return value instanceof List<?> list ? list : List.of();
-    }
-
-    /** Returns the member at a dot-separated path, or {@code null} if there is none. */
-    public static @Nullable Object get(@Nullable Object value, String path) {
-        Object current = value;
-        for (String key : path.split("\\.")) {
-            current = current instanceof Map<?, ?> map ? map.get(key) : null;
-        }
-        return current;
-    }
-
     /** Sets the member at a dot-separated path, and creates the objects that lead to it. */
     public static void put(
             Map<String, @Nullable Object> target, String path, @Nullable Object value) {
@@ -90,7 +68,7 @@ public final class Values {
         if (keys.length == 1) {
             target.put(path, value);
         } else {
-            Map<String, @Nullable Object> child = object(target.get(keys[0]));
+            Map<String, @Nullable Object> child = JsonValues.toMap(target.get(keys[0]));
             put(child, keys[1], value);
             target.put(keys[0], child);
         }
@@ -109,7 +87,7 @@ public final class Values {
 
     /** Formats the member at a dot-separated path like {@link #text(Object)}. */
     public static String text(@Nullable Object value, String path) {
-        return text(get(value, path));
+        return text(JsonValues.get(value, path));
     }
 
     /** Formats a value as JSON on one line. */

@@ -7,6 +7,7 @@ import io.patchbay.cli.command.Environment;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Values;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.disk.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,8 @@ final class Contexts {
                 Files.exists(file)
                         ? Values.parseObject(file.toString(), Files.readAllBytes(file))
                         : null;
-        contexts = Values.object(Values.get(document, "contexts"));
-        selected = Values.get(document, "selected") instanceof String name ? name : LOCAL;
+        contexts = JsonValues.toMap(JsonValues.get(document, "contexts"));
+        selected = JsonValues.get(document, "selected") instanceof String name ? name : LOCAL;
     }
 
     String selected() {
@@ -63,7 +64,7 @@ final class Contexts {
                     "no such context: " + name,
                     "The contexts are: " + String.join(", ", names()));
         }
-        return Values.object(contexts.get(name));
+        return JsonValues.toMap(contexts.get(name));
     }
 
     void put(String name, Map<String, String> options) throws IOException {

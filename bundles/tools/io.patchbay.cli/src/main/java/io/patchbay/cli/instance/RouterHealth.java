@@ -5,6 +5,7 @@ import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.LocalInstance;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +40,11 @@ record RouterHealth(boolean isReady, List<Finding> findings, Set<String> invalid
     static RouterHealth of(@Nullable Object problems, @Nullable Object readiness) {
         var findings = new ArrayList<Finding>();
         var invalidFiles = new HashSet<String>();
-        List<?> waitingFor = Values.array(Values.get(readiness, "waitingFor"));
+        List<?> waitingFor = JsonValues.asArray(JsonValues.get(readiness, "waitingFor"));
         var unexplained = new ArrayList<>(waitingFor.stream().map(Values::text).toList());
-        for (Object problem : Values.array(problems)) {
+        for (Object problem : JsonValues.asArray(problems)) {
             String message =
-                    Values.get(problem, "message") instanceof String text
+                    JsonValues.get(problem, "message") instanceof String text
                             ? text
                             : "only the account that runs the router gets the details";
             String subject = Values.text(problem, "subject");

@@ -5,6 +5,7 @@ import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.json.JsonValues;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.Format;
@@ -37,10 +38,10 @@ public record Arguments(List<?> args, Map<?, ?> kwargs) {
         writer.endList();
         try {
             List<?> parts =
-                    Values.array(Json.read(Arrays.copyOf(writer.buffer(), writer.length())));
+                    JsonValues.asArray(Json.read(Arrays.copyOf(writer.buffer(), writer.length())));
             return new Arguments(
-                    Values.array(parts.isEmpty() ? null : parts.getFirst()),
-                    Values.object(parts.size() < 2 ? null : parts.get(1)));
+                    JsonValues.asArray(parts.isEmpty() ? null : parts.getFirst()),
+                    JsonValues.toMap(parts.size() < 2 ? null : parts.get(1)));
         } catch (InvalidJsonException e) {
             throw CommandException.failure("the router sent an invalid message: " + e);
         }

@@ -6,6 +6,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.JsonValues;
 import io.patchbay.support.crypto.Ed25519;
 import io.patchbay.support.crypto.Hashes;
 
@@ -73,7 +74,7 @@ public record Credentials(Map<String, Object> hello, String secret) {
      * reveal the secret.
      */
     String sign(String method, Object extra) {
-        if (!Values.array(hello.get("authmethods")).contains(method)) {
+        if (!JsonValues.asArray(hello.get("authmethods")).contains(method)) {
             throw CommandException.failure(
                     "the router chose the authentication method "
                             + method
@@ -87,7 +88,7 @@ public record Credentials(Map<String, Object> hello, String secret) {
                 case "password", "ticket", "oauth2", "jwt" -> secret;
                 default -> {
                     // A challenge with data expects a computed response, not the secret itself.
-                    if (!Values.object(extra).isEmpty()) {
+                    if (!JsonValues.toMap(extra).isEmpty()) {
                         throw CommandException.usage(
                                 "unsupported authentication method: " + method);
                     }
@@ -102,7 +103,7 @@ public record Credentials(Map<String, Object> hello, String secret) {
 
     private String signCra(String challenge, Object extra) throws GeneralSecurityException {
         byte[] key = secret.getBytes(UTF_8);
-        if (Values.get(extra, "salt") instanceof String salt) {
+        if (JsonValues.get(extra, "salt") instanceof String salt) {
             ConfigReader parameters = ConfigReader.of("CHALLENGE", extra);
             var spec =
                     new PBEKeySpec(

@@ -7,6 +7,7 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.JsonValues;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -159,11 +160,11 @@ final class HistoryReader {
 
     /** Prints a page and returns its size. Only the end of a page has a position. */
     private int print(@Nullable Object page) {
-        List<?> events = Values.array(Values.get(page, "events"));
+        List<?> events = JsonValues.asArray(JsonValues.get(page, "events"));
         for (int i = 0; i < events.size(); i++) {
-            Map<String, @Nullable Object> event = Values.object(events.get(i));
+            Map<String, @Nullable Object> event = JsonValues.toMap(events.get(i));
             if (i == events.size() - 1) {
-                event.put("position", Values.get(page, "position"));
+                event.put("position", JsonValues.get(page, "position"));
             }
             print(event);
         }
@@ -176,7 +177,9 @@ final class HistoryReader {
             return;
         }
         var arguments =
-                new Arguments(Values.array(event.get("args")), Values.object(event.get("kwargs")));
+                new Arguments(
+                        JsonValues.asArray(event.get("args")),
+                        JsonValues.toMap(event.get("kwargs")));
         Instant time = Instant.parse(Values.text(event, "timestamp"));
         arguments.printLine(terminal, time, Values.text(event, "topic"));
     }

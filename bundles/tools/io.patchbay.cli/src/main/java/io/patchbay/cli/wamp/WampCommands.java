@@ -8,6 +8,7 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
+import io.patchbay.json.JsonValues;
 import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.Uri;
 
@@ -438,9 +439,9 @@ public final class WampCommands {
             throw CommandException.usage(
                     "--file: expected an object with the array args, the object kwargs, or both");
         }
-        var args = new ArrayList<@Nullable Object>(Values.array(file.get("args")));
+        var args = new ArrayList<@Nullable Object>(JsonValues.asArray(file.get("args")));
         invocation.all(ARGS).forEach(text -> args.add(Values.parse(text)));
-        Map<String, @Nullable Object> kwargs = Values.object(file.get("kwargs"));
+        Map<String, @Nullable Object> kwargs = JsonValues.toMap(file.get("kwargs"));
         kwargs.putAll(Values.parsePairs(invocation.all(KWARG)));
         return new Arguments(args, kwargs);
     }

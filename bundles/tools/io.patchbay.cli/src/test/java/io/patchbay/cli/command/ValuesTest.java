@@ -3,6 +3,8 @@ package io.patchbay.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.json.JsonValues;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,12 +41,12 @@ class ValuesTest {
 
     @Test
     void setsNestedMemberAndKeepsItsSiblings() {
-        var target = Values.object(Map.of("meta", Map.of("floor", 1)));
+        var target = JsonValues.toMap(Map.of("meta", Map.of("floor", 1)));
 
         Values.put(target, "meta.desk.row", 2);
 
         assertThat(Values.json(target)).isEqualTo("{\"meta\":{\"floor\":1,\"desk\":{\"row\":2}}}");
-        assertThat(Values.get(target, "meta.floor.missing")).isNull();
+        assertThat(JsonValues.get(target, "meta.floor.missing")).isNull();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.openapi;
 
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.list;
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.object;
+import static io.patchbay.json.JsonValues.asArray;
+import static io.patchbay.json.JsonValues.asObject;
 
 import io.patchbay.api.contract.Catalog;
 import io.patchbay.api.contract.Contract;
@@ -55,7 +55,7 @@ final class ContractTypes {
 
     /** Returns empty unless the operation has a WAMP action with a constant URI and a contract. */
     static Optional<ContractTypes> of(ApiOperation operation, Catalog catalog, Embedder embedder) {
-        Map<?, ?> action = object(operation.source().get("action"));
+        Map<?, ?> action = asObject(operation.source().get("action"));
         Contract.Kind kind =
                 switch (String.valueOf(action.get("type"))) {
                     case "wamp_call" -> Contract.Kind.PROCEDURE;
@@ -77,7 +77,7 @@ final class ContractTypes {
 
     /** Returns the schema of the request body, which is empty if it is unknown. */
     Object request() {
-        Map<?, ?> action = object(operation.source().get("action"));
+        Map<?, ?> action = asObject(operation.source().get("action"));
         var uses = new LinkedHashMap<String, Object>();
         findUses(member(action, "args", "arguments"), "args", List.of(), uses);
         findUses(member(action, "kwargs", "arguments_kw"), "kwargs", List.of(), uses);
@@ -96,11 +96,12 @@ final class ContractTypes {
      */
     private void findUses(
             @Nullable Object template, String part, List<Object> path, Map<String, Object> uses) {
-        List<?> items = list(template);
+        List<?> items = asArray(template);
         for (int i = 0; i < items.size(); i++) {
             findUses(items.get(i), part, append(path, i), uses);
         }
-        object(template).forEach((name, value) -> findUses(value, part, append(path, name), uses));
+        asObject(template)
+                .forEach((name, value) -> findUses(value, part, append(path, name), uses));
         Matcher body = BODY.matcher(template instanceof String text ? text : "");
         if (body.matches()) {
             uses.putIfAbsent(body.group(1) == null ? "" : body.group(1), select(part, path));
@@ -115,8 +116,8 @@ final class ContractTypes {
 
     /** Returns the schema of a successful response, which is empty if it is unknown. */
     Object response() {
-        Map<?, ?> response = object(operation.source().get("response"));
-        return typeOf(object(response.get("on_result")).get("body"));
+        Map<?, ?> response = asObject(operation.source().get("response"));
+        return typeOf(asObject(response.get("on_result")).get("body"));
     }
 
     private Object typeOf(@Nullable Object template) {
@@ -165,17 +166,17 @@ final class ContractTypes {
 
     private static Map<?, ?> dereference(Map<?, ?> schema, Map<String, Object> root) {
         return schema.get("$ref") instanceof String target && target.startsWith(NamedSchemas.PREFIX)
-                ? object(
-                        object(root.get("$defs"))
+                ? asObject(
+                        asObject(root.get("$defs"))
                                 .get(target.substring(NamedSchemas.PREFIX.length())))
                 : schema;
     }
 
     private static Map<?, ?> child(Map<?, ?> schema, Object step) {
         if (step instanceof Integer index) {
-            List<?> tuple = list(schema.get("prefixItems"));
-            return object(index < tuple.size() ? tuple.get(index) : schema.get("items"));
+            List<?> tuple = asArray(schema.get("prefixItems"));
+            return asObject(index < tuple.size() ? tuple.get(index) : schema.get("items"));
         }
-        return object(object(schema.get("properties")).get(step));
+        return asObject(asObject(schema.get("properties")).get(step));
     }
 }

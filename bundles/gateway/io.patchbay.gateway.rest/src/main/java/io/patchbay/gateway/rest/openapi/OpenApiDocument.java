@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.openapi;
 
+import static io.patchbay.json.JsonValues.asObject;
+
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -28,14 +30,6 @@ final class OpenApiDocument {
 
     OpenApiDocument(Map<?, ?> root) {
         this.root = root;
-    }
-
-    static Map<?, ?> object(@Nullable Object value) {
-        return value instanceof Map<?, ?> map ? map : Map.of();
-    }
-
-    static List<?> list(@Nullable Object value) {
-        return value instanceof List<?> items ? items : List.of();
     }
 
     /**
@@ -76,12 +70,12 @@ final class OpenApiDocument {
 
     /** Returns an object, following its {@code $ref} if it has one. */
     Map<?, ?> resolve(@Nullable Object value) {
-        Map<?, ?> current = object(value);
+        Map<?, ?> current = asObject(value);
         for (int i = 0; current.get("$ref") instanceof String reference; i++) {
             if (i == MAX_REFERENCE_CHAIN) {
                 throw new ConfigException("$ref '" + reference + "' is circular");
             }
-            current = object(target(reference));
+            current = asObject(target(reference));
         }
         return current;
     }
@@ -106,7 +100,7 @@ final class OpenApiDocument {
                                     && name.matches("[0-9]{1,9}")
                                     && Integer.parseInt(name) < items.size()
                             ? items.get(Integer.parseInt(name))
-                            : object(current).get(name);
+                            : asObject(current).get(name);
             if (current == null) {
                 throw new ConfigException("$ref '" + reference + "' cannot be resolved");
             }

@@ -8,6 +8,7 @@ import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.http.spi.PathPattern;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ public final class OpenApiExporter {
                     "x-wamp-version",
                     without(version.source(), Set.of("paths", "base_path", "info")));
         }
-        OpenApiDocument.object(version.info().get("schemas"))
+        JsonValues.asObject(version.info().get("schemas"))
                 .forEach((name, schema) -> schemas.put(String.valueOf(name), schema));
         version.schemas()
                 .definitions()
@@ -172,13 +173,13 @@ public final class OpenApiExporter {
             definition.put("deprecated", true);
         }
         List<Object> parameters = parameters(operation.info().get("parameters"));
-        for (Object declared : OpenApiDocument.list(operation.source().get("parameters"))) {
-            var parameter = new LinkedHashMap<Object, Object>(OpenApiDocument.object(declared));
+        for (Object declared : JsonValues.asArray(operation.source().get("parameters"))) {
+            var parameter = new LinkedHashMap<Object, Object>(JsonValues.asObject(declared));
             Object schema =
                     schema(
                             id + "_" + parameters.size(),
                             version.schemas()
-                                    .normalize(OpenApiDocument.object(parameter.remove("schema"))));
+                                    .normalize(JsonValues.asObject(parameter.remove("schema"))));
             if (Boolean.TRUE.equals(parameter.remove("json"))) {
                 parameter.putAll(content(List.of("application/json"), schema));
             } else {
@@ -323,7 +324,7 @@ public final class OpenApiExporter {
                 "application/problem+json",
                 Map.of("schema", Map.of(REFERENCE, COMPONENTS + "Problem")));
         var responses = new LinkedHashMap<String, Object>();
-        OpenApiDocument.object(operation.info().get("responses"))
+        JsonValues.asObject(operation.info().get("responses"))
                 .forEach((code, response) -> responses.put(String.valueOf(code), response));
         if (responses.isEmpty()) {
             responses.put(status, success);

@@ -1,6 +1,6 @@
 package io.patchbay.gateway.rest.openapi;
 
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.object;
+import static io.patchbay.json.JsonValues.asObject;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -48,7 +48,8 @@ public final class OpenApiImporter {
         this.operations = new OperationImporter(source, requestSchemas, responseSchemas);
         this.securityImporter =
                 new SecurityImporter(
-                        source, object(object(document.get("components")).get("securitySchemes")));
+                        source,
+                        asObject(asObject(document.get("components")).get("securitySchemes")));
     }
 
     /**
@@ -77,7 +78,7 @@ public final class OpenApiImporter {
         version.put("base_path", basePath());
         version.put("info", info);
         boolean isSecured = isSecured(specification) || isSecured(version);
-        requestSchemas.addAll(object(version.get("schemas")));
+        requestSchemas.addAll(asObject(version.get("schemas")));
         version.put("paths", paths(isSecured));
         if (!requestSchemas.definitions().isEmpty()) {
             version.put("schemas", source.charge(requestSchemas.definitions()));
@@ -92,13 +93,13 @@ public final class OpenApiImporter {
     /** Returns the path of the first server URL. */
     private String basePath() {
         if (document.get("servers") instanceof List<?> servers && !servers.isEmpty()) {
-            String url = String.valueOf(object(servers.getFirst()).get("url"));
+            String url = String.valueOf(asObject(servers.getFirst()).get("url"));
             for (Map.Entry<?, ?> variable :
-                    object(object(servers.getFirst()).get("variables")).entrySet()) {
+                    asObject(asObject(servers.getFirst()).get("variables")).entrySet()) {
                 url =
                         url.replace(
                                 "{" + variable.getKey() + "}",
-                                String.valueOf(object(variable.getValue()).get("default")));
+                                String.valueOf(asObject(variable.getValue()).get("default")));
             }
             String path = url.replaceFirst("^([A-Za-z]+:)?//[^/]*", "");
             if (servers.size() > 1) {
@@ -112,7 +113,7 @@ public final class OpenApiImporter {
     private Map<String, Object> paths(boolean isSecured) {
         var paths = new LinkedHashMap<String, Object>();
         var servedTemplates = new HashMap<String, PathTemplate>();
-        for (Map.Entry<?, ?> entry : object(document.get("paths")).entrySet()) {
+        for (Map.Entry<?, ?> entry : asObject(document.get("paths")).entrySet()) {
             var template = new PathTemplate(String.valueOf(entry.getKey()));
             if (template.text().startsWith("x-") || !isServable(template)) {
                 continue;
@@ -125,7 +126,7 @@ public final class OpenApiImporter {
                     && !(isMergeable(item)
                             && isMergeable(
                                     source.resolve(
-                                            object(document.get("paths")).get(served.text()))))) {
+                                            asObject(document.get("paths")).get(served.text()))))) {
                 throw ConfigReader.at("", pointer(template), template.text())
                         .error("matches the same requests as " + served.text());
             }
@@ -166,12 +167,13 @@ public final class OpenApiImporter {
     /** Returns whether a path item has no settings or expressions that depend on its template. */
     private static boolean isMergeable(Map<?, ?> item) {
         return !item.containsKey("x-wamp-path")
-                && item.values().stream().noneMatch(value -> object(value).containsKey(OPERATION));
+                && item.values().stream()
+                        .noneMatch(value -> asObject(value).containsKey(OPERATION));
     }
 
     /** Returns whether a scope defines {@code security}, directly or in its defaults. */
     private static boolean isSecured(Map<?, ?> scope) {
-        return scope.containsKey(SECURITY) || object(scope.get("defaults")).containsKey(SECURITY);
+        return scope.containsKey(SECURITY) || asObject(scope.get("defaults")).containsKey(SECURITY);
     }
 
     private void addOperations(
@@ -186,7 +188,7 @@ public final class OpenApiImporter {
                 continue;
             }
             String pointer = pointer(template) + "/" + method;
-            Map<?, ?> operation = object(item.get(method));
+            Map<?, ?> operation = asObject(item.get(method));
             if (!operation.containsKey(PROCEDURE) && !operation.containsKey(OPERATION)) {
                 source.warn(pointer, "not served, because it has no " + PROCEDURE);
             } else if (path.containsKey(method) && !served.equals(template)) {
@@ -226,7 +228,7 @@ public final class OpenApiImporter {
 
     private Map<String, Object> copyOperation(Map<?, ?> definition) {
         Map<String, Object> operation = copy(definition.get(OPERATION));
-        if (object(operation.get("info")).containsKey("responses")) {
+        if (asObject(operation.get("info")).containsKey("responses")) {
             operations.responses(definition); // collects the schemas that they reference
         }
         return operation;
@@ -246,6 +248,6 @@ public final class OpenApiImporter {
     }
 
     private static Map<String, Object> copy(@Nullable Object value) {
-        return ConfigReader.of("", object(value)).asMap();
+        return ConfigReader.of("", asObject(value)).asMap();
     }
 }

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.openapi;
 
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.list;
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.object;
+import static io.patchbay.json.JsonValues.asArray;
+import static io.patchbay.json.JsonValues.asObject;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,8 +69,8 @@ final class OperationImporter {
         var action =
                 new LinkedHashMap<String, Object>(
                         Map.of("type", "wamp_call", "procedure", procedure, "args", args));
-        if (list(operation.get("parameters")).stream()
-                .anyMatch(each -> !"path".equals(object(each).get("in")))) {
+        if (asArray(operation.get("parameters")).stream()
+                .anyMatch(each -> !"path".equals(asObject(each).get("in")))) {
             action.put("kwargs", "{{request.parameters}}");
         }
         operation.put("action", action);
@@ -89,8 +89,8 @@ final class OperationImporter {
             Map<?, ?> item, Map<?, ?> definition, Map<String, String> bindings, String pointer) {
         var byLocation = new LinkedHashMap<String, Map<?, ?>>();
         Stream.concat(
-                        list(item.get("parameters")).stream(),
-                        list(definition.get("parameters")).stream())
+                        asArray(item.get("parameters")).stream(),
+                        asArray(definition.get("parameters")).stream())
                 .map(document::resolve)
                 .forEach(each -> byLocation.put(each.get("in") + " " + each.get("name"), each));
         var parameters = new ArrayList<Object>();
@@ -116,11 +116,11 @@ final class OperationImporter {
                 }
             }
             Object schema = source.get("schema");
-            for (Map.Entry<?, ?> content : object(source.get("content")).entrySet()) {
-                schema = object(content.getValue()).get("schema");
+            for (Map.Entry<?, ?> content : asObject(source.get("content")).entrySet()) {
+                schema = asObject(content.getValue()).get("schema");
                 parameter.put("json", String.valueOf(content.getKey()).contains("json"));
             }
-            parameter.put("schema", requestSchemas.defineIfReferencing(object(schema), name));
+            parameter.put("schema", requestSchemas.defineIfReferencing(asObject(schema), name));
             parameters.add(parameter);
         }
         return parameters;
@@ -135,20 +135,20 @@ final class OperationImporter {
      */
     private void addBody(
             Map<String, Object> operation, Map<?, ?> body, String pointer, String schemaName) {
-        Map<?, ?> content = object(body.get("content"));
+        Map<?, ?> content = asObject(body.get("content"));
         Object schema =
                 content.entrySet().stream()
                         .filter(type -> isDecoded(type.getKey()))
                         .sorted(
                                 Comparator.comparing(
                                         type -> !String.valueOf(type.getKey()).contains("json")))
-                        .map(type -> object(object(type.getValue()).get("schema")))
+                        .map(type -> asObject(asObject(type.getValue()).get("schema")))
                         .filter(each -> !each.isEmpty())
                         .findFirst()
                         .orElse(null);
         var accepts = new ArrayList<Object>();
         for (Map.Entry<?, ?> type : content.entrySet()) {
-            Map<?, ?> media = object(type.getValue());
+            Map<?, ?> media = asObject(type.getValue());
             if (schema != null
                     && !(isDecoded(type.getKey()) && schema.equals(media.get("schema")))) {
                 document.warn(
@@ -160,7 +160,7 @@ final class OperationImporter {
             accepts.add(type.getKey());
             if (schema == null
                     && !Set.of("type", "format", "description")
-                            .containsAll(object(media.get("schema")).keySet())) {
+                            .containsAll(asObject(media.get("schema")).keySet())) {
                 document.warn(
                         pointer, type.getKey() + " is passed as text or binary without validation");
             }
@@ -174,7 +174,7 @@ final class OperationImporter {
         operation.put("body_required", Boolean.TRUE.equals(body.get("required")));
         if (schema != null) {
             // Unlike request_schema, a named schema is not searched for expressions.
-            operation.put("request_schema", requestSchemas.define(object(schema), schemaName));
+            operation.put("request_schema", requestSchemas.define(asObject(schema), schemaName));
         }
     }
 
@@ -202,7 +202,7 @@ final class OperationImporter {
             result.remove("body");
         }
         var provides = new ArrayList<Object>();
-        Set<?> types = object(object(responses.get(status)).get("content")).keySet();
+        Set<?> types = asObject(asObject(responses.get(status)).get("content")).keySet();
         types.stream().filter(OperationImporter::isDecoded).forEach(provides::add);
         if (provides.isEmpty()) {
             provides.addAll(types); // the callee must return text or binary
@@ -212,8 +212,8 @@ final class OperationImporter {
         if (!provides.isEmpty()) {
             operation.put("provides", provides);
         }
-        if (!object(
-                        document.resolve(object(definition.get("responses")).get(status))
+        if (!asObject(
+                        document.resolve(asObject(definition.get("responses")).get(status))
                                 .get("headers"))
                 .isEmpty()) {
             document.warn(pointer, "the declared response headers are not sent");
@@ -224,13 +224,13 @@ final class OperationImporter {
     /** Returns the descriptions and schemas of the responses, for the exported document. */
     Map<String, Object> responses(Map<?, ?> definition) {
         var responses = new LinkedHashMap<String, Object>();
-        for (Map.Entry<?, ?> entry : object(definition.get("responses")).entrySet()) {
+        for (Map.Entry<?, ?> entry : asObject(definition.get("responses")).entrySet()) {
             String status = String.valueOf(entry.getKey());
             if (status.startsWith("2")) {
                 Map<?, ?> response = document.resolve(entry.getValue());
                 var content = new LinkedHashMap<Object, Object>();
-                for (Map.Entry<?, ?> media : object(response.get("content")).entrySet()) {
-                    Map<?, ?> schema = object(object(media.getValue()).get("schema"));
+                for (Map.Entry<?, ?> media : asObject(response.get("content")).entrySet()) {
+                    Map<?, ?> schema = asObject(asObject(media.getValue()).get("schema"));
                     content.put(media.getKey(), Map.of("schema", responseSchemas.convert(schema)));
                 }
                 Object description =

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.openapi;
 
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.list;
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.object;
+import static io.patchbay.json.JsonValues.asArray;
+import static io.patchbay.json.JsonValues.asObject;
 
 import io.patchbay.gateway.rest.spec.NamedSchemas;
 
@@ -139,11 +139,11 @@ final class SchemaImporter {
     }
 
     private boolean isReadOnly(Map<?, ?> schema, @Nullable Object name, int depth) {
-        Object property = object(schema.get("properties")).get(String.valueOf(name));
-        return Boolean.TRUE.equals(object(property).get("readOnly"))
+        Object property = asObject(schema.get("properties")).get(String.valueOf(name));
+        return Boolean.TRUE.equals(asObject(property).get("readOnly"))
                 || Boolean.TRUE.equals(document.resolve(property).get("readOnly"))
                 || (depth < 3
-                        && list(schema.get("allOf")).stream()
+                        && asArray(schema.get("allOf")).stream()
                                 .anyMatch(
                                         part ->
                                                 isReadOnly(
@@ -168,7 +168,7 @@ final class SchemaImporter {
         }
         if (SCHEMA_MAPS.contains(keyword)) {
             var schemas = new LinkedHashMap<Object, @Nullable Object>();
-            object(value).forEach((name, schema) -> schemas.put(name, subschema(schema)));
+            asObject(value).forEach((name, schema) -> schemas.put(name, subschema(schema)));
             return schemas;
         }
         return SUBSCHEMAS.contains(keyword) ? subschema(value) : value;

@@ -3,6 +3,7 @@ package io.patchbay.gateway.rest.openapi;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.JsonPointer;
+import io.patchbay.json.JsonValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
             return Map.of();
         }
         for (Object alternative : alternatives) {
-            Map<?, ?> requirement = OpenApiDocument.object(alternative);
+            Map<?, ?> requirement = JsonValues.asObject(alternative);
             Map<String, Object> security = convertRequirement(requirement);
             if (!security.isEmpty()) {
                 return withAlternativeScopes(security, alternatives, pointer);
@@ -74,7 +75,7 @@ record SecurityImporter(OpenApiDocument document, Map<?, ?> schemes) {
         var accepted = new LinkedHashSet<Object>();
         boolean isAnyOmitted = false;
         for (Object alternative : alternatives) {
-            Map<?, ?> requirement = OpenApiDocument.object(alternative);
+            Map<?, ?> requirement = JsonValues.asObject(alternative);
             var credential = new LinkedHashMap<>(convertRequirement(requirement));
             Object scopes = credential.remove("scopes");
             if (credential.equals(security)) {

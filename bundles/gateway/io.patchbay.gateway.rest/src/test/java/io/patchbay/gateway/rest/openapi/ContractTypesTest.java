@@ -1,6 +1,6 @@
 package io.patchbay.gateway.rest.openapi;
 
-import static io.patchbay.gateway.rest.openapi.OpenApiDocument.object;
+import static io.patchbay.json.JsonValues.asObject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,7 +90,7 @@ class ContractTypesTest {
 
     private static Object at(Object node, String path) {
         for (String name : path.split(" ")) {
-            node = object(node).get(name);
+            node = asObject(node).get(name);
         }
         return node;
     }

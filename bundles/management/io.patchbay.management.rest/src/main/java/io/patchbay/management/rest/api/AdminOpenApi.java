@@ -3,6 +3,7 @@ package io.patchbay.management.rest.api;
 import static io.patchbay.api.management.Schema.INTEGER;
 import static io.patchbay.api.management.Schema.OBJECT;
 import static io.patchbay.api.management.Schema.STRING;
+import static io.patchbay.json.JsonValues.object;
 
 import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.management.Schema;
@@ -12,7 +13,6 @@ import io.patchbay.management.rest.api.AdminRoute.Source;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -205,13 +205,5 @@ final class AdminOpenApi {
             }
             default -> value;
         };
-    }
-
-    private static Map<String, Object> object(Object... keysAndValues) {
-        var object = new LinkedHashMap<String, Object>();
-        for (int i = 0; i < keysAndValues.length; i += 2) {
-            object.put((String) keysAndValues[i], keysAndValues[i + 1]);
-        }
-        return object;
     }
 }
