@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.disk.CommitMark;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
@@ -32,7 +33,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * An append-only log stored in segment files. Records are addressed by a monotonically increasing
@@ -483,9 +483,8 @@ public final class Journal implements AutoCloseable {
         sink.putInt(length);
         sink.putInt((int) position);
         sink.put(record, 0, length);
-        var checksum = new CRC32C();
-        checksum.update(sink.array(), offset + 4, HEADER_BYTES - 4 + length);
-        ByteArrayAccess.putInt(sink.array(), offset, (int) checksum.getValue());
+        int checksum = Hashes.crc32c(sink.array(), offset + 4, HEADER_BYTES - 4 + length);
+        ByteArrayAccess.putInt(sink.array(), offset, checksum);
     }
 
     /**

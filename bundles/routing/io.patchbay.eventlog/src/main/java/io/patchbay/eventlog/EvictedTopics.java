@@ -1,5 +1,6 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.memory.MemoryPolicy;
 
 import org.slf4j.Logger;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.zip.CRC32C;
 
 /**
  * Where the last evicted event of each {@linkplain TopicKeys key} of one origin has ended. It
@@ -157,9 +157,7 @@ final class EvictedTopics implements IndexMemory.Index, AutoCloseable {
     }
 
     private static int checksum(byte[] encoded) {
-        var checksum = new CRC32C();
-        checksum.update(encoded, Integer.BYTES, encoded.length - Integer.BYTES);
-        return (int) checksum.getValue();
+        return Hashes.crc32c(encoded, Integer.BYTES, encoded.length - Integer.BYTES);
     }
 
     /** Adopts an encoded table, unless it is corrupt or ends before this one. */

@@ -1,7 +1,5 @@
 package io.patchbay.identity.oidcclient;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -10,7 +8,6 @@ import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Uri;
 
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -91,7 +88,7 @@ record LoginCookies(Uri realm, HttpRequest request) {
 
     Optional<PendingLogin> pending(String state) {
         return pendingLogins().stream()
-                .filter(login -> secretEquals(login.state().getValue(), state))
+                .filter(login -> RandomSecrets.matches(login.state().getValue(), state))
                 .findFirst();
     }
 
@@ -131,8 +128,7 @@ record LoginCookies(Uri realm, HttpRequest request) {
     /** Returns whether {@code x-csrf-token} matches the CSRF cookie (double-submit check). */
     boolean hasValidCsrfToken() {
         String expected = request.cookies().getOrDefault(name("csrf"), "");
-        return !expected.isEmpty()
-                && secretEquals(expected, String.join(",", request.header("x-csrf-token")));
+        return RandomSecrets.matches(expected, String.join(",", request.header("x-csrf-token")));
     }
 
     /** Expires the cookies of a completed login. */
@@ -154,9 +150,5 @@ record LoginCookies(Uri realm, HttpRequest request) {
 
     private static String domain(String name) {
         return name.isEmpty() ? "" : "; Domain=" + name;
-    }
-
-    private static boolean secretEquals(String expected, String actual) {
-        return MessageDigest.isEqual(expected.getBytes(UTF_8), actual.getBytes(UTF_8));
     }
 }

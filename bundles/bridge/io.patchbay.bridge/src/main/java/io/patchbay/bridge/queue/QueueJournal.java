@@ -5,6 +5,7 @@ import io.patchbay.journal.JournalReader;
 import io.patchbay.journal.JournalRecord;
 import io.patchbay.journal.RangeSet;
 import io.patchbay.support.binary.LengthPrefixed;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.PrivateFiles;
@@ -24,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * The journal of a queue, dead-letter queue or replica, and its replication state. The journal
@@ -63,7 +63,7 @@ public final class QueueJournal implements AutoCloseable {
             sink.putLong(id);
             LengthPrefixed.writeString(sink, follower);
             writeRanges(sink, skipped);
-            sink.putInt(checksum(sink.array(), sink.length()));
+            sink.putInt(Hashes.crc32c(sink.array(), 0, sink.length()));
             return Arrays.copyOf(sink.array(), sink.length());
         }
     }
@@ -119,19 +119,13 @@ public final class QueueJournal implements AutoCloseable {
         try (var in = Files.newInputStream(stateFile)) {
             var bytes = ByteBuffer.wrap(in.readNBytes(MAX_STATE_BYTES));
             int length = bytes.limit() - Integer.BYTES;
-            return length > 0 && bytes.getInt(length) == checksum(bytes.array(), length)
+            return length > 0 && bytes.getInt(length) == Hashes.crc32c(bytes.array(), 0, length)
                     ? new State(
                             bytes.getLong(), LengthPrefixed.readString(bytes), readRanges(bytes))
                     : null;
         } catch (NoSuchFileException e) {
             return null;
         }
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        var checksum = new CRC32C();
-        checksum.update(bytes, 0, length);
-        return (int) checksum.getValue();
     }
 
     public static void writeRanges(ByteSink sink, List<Range> ranges) {

@@ -1,16 +1,14 @@
 package io.patchbay.gateway.rest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.http.spi.HttpCredentials;
+import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
-import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -76,9 +74,7 @@ record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection
     private static Optional<HttpCredentials> cookie(Uri realm, HttpRequest request) {
         String expected = request.cookies().getOrDefault(cookie("csrf", realm), "");
         String actual = String.join(",", request.header("x-csrf-token"));
-        boolean isMatch =
-                !expected.isEmpty()
-                        && MessageDigest.isEqual(expected.getBytes(UTF_8), actual.getBytes(UTF_8));
+        boolean isMatch = RandomSecrets.matches(expected, actual);
         if (!isMatch && !SAFE_METHODS.contains(request.method())) {
             throw new GatewayException(
                     403,

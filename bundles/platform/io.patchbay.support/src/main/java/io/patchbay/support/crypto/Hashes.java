@@ -4,11 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.zip.CRC32C;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** SHA-256 and HMAC-SHA256, which every JDK provides. Results are 32 bytes long. Thread-safe. */
+/** Hashes that every JDK provides. Thread-safe. */
 public final class Hashes {
     private static final String HMAC = "HmacSHA256";
 
@@ -20,6 +21,13 @@ public final class Hashes {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the CRC-32C of the given range, which detects damage but no tampering. */
+    public static int crc32c(byte[] data, int offset, int length) {
+        var checksum = new CRC32C();
+        checksum.update(data, offset, length);
+        return (int) checksum.getValue();
     }
 
     /** Returns the S256 code challenge of a PKCE code verifier (RFC 7636, section 4.2). */

@@ -1,5 +1,7 @@
 package io.patchbay.support.disk;
 
+import io.patchbay.support.crypto.Hashes;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -11,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /**
  * The file that records which positions a journal or store must hold. It is overwritten in place,
@@ -70,9 +71,7 @@ public final class CommitMark implements AutoCloseable {
     }
 
     private static int checksum(ByteBuffer bytes) {
-        var checksum = new CRC32C();
-        checksum.update(bytes.array(), 0, CONTENT_BYTES);
-        return (int) checksum.getValue();
+        return Hashes.crc32c(bytes.array(), 0, CONTENT_BYTES);
     }
 
     @Override

@@ -1,12 +1,10 @@
 package io.patchbay.transport.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.spi.RouterCookies;
+import io.patchbay.support.crypto.RandomSecrets;
 
-import java.security.MessageDigest;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,11 +27,11 @@ final class TicketCookies {
         String csrfToken = String.join(",", request.header("x-csrf-token"));
         for (var cookie : cookies.entrySet()) {
             String name = cookie.getKey();
-            if (name.startsWith(TICKET_PREFIX)) {
+            if (name.startsWith(TICKET_PREFIX) && !cookie.getValue().isEmpty()) {
                 presented.put(name, cookie.getValue());
                 String realm = name.substring(TICKET_PREFIX.length());
                 String expected = cookies.getOrDefault(CSRF_PREFIX + realm, "");
-                if (!expected.isEmpty() && constantTimeEquals(expected, csrfToken)) {
+                if (RandomSecrets.matches(expected, csrfToken)) {
                     csrfVerified.put(name, cookie.getValue());
                 }
             }
@@ -57,10 +55,6 @@ final class TicketCookies {
     }
 
     private boolean isPresented(String name, String ticket) {
-        return constantTimeEquals(ticket, presented.getOrDefault(name, ""));
-    }
-
-    private static boolean constantTimeEquals(String left, String right) {
-        return MessageDigest.isEqual(left.getBytes(UTF_8), right.getBytes(UTF_8));
+        return RandomSecrets.matches(ticket, presented.getOrDefault(name, ""));
     }
 }

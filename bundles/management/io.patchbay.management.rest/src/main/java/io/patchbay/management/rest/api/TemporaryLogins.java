@@ -1,11 +1,8 @@
 package io.patchbay.management.rest.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.support.crypto.RandomSecrets;
 
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,7 +28,7 @@ final class TemporaryLogins {
      */
     record Login(String token, HttpCredentials credentials, Instant expiry) {
         private boolean hasToken(String presented) {
-            return MessageDigest.isEqual(token.getBytes(UTF_8), presented.getBytes(UTF_8));
+            return RandomSecrets.matches(token, presented);
         }
     }
 
