@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.opentest4j.TestAbortedException;
 
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.stream.IntStream;
  * five nodes for ten minutes.
  */
 @Tag("extended")
+@ResourceLock(VirtualHosts.RESOURCE)
 class ClusterChaosIT {
     static final int NODES = Integer.getInteger("chaos.nodes", 3);
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("chaos.seconds", 9));

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Random;
  * copy exists, and none silently otherwise.
  */
 @Tag("extended")
+@ResourceLock(VirtualHosts.RESOURCE)
 class StorageChaosIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

@@ -11,6 +11,9 @@ import java.util.List;
  * also reach. Traffic between hosts can be dropped silently, reset or throttled.
  */
 final class VirtualHosts implements AutoCloseable {
+    /** The names and addresses derive from the process ID, so tests must hold this lock. */
+    static final String RESOURCE = "virtual hosts";
+
     private static final String DEVICE = "eth0";
 
     private final long pid = ProcessHandle.current().pid();
