@@ -120,7 +120,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         var validator = new ConnectorExecutor(name, connector, connectorTimeout.get());
         validators.put(guarded, validator);
         validator
-                .querySecretSettings(() -> guarded.settingTypes().secretNames())
+                .querySecretSettings(() -> SecretFilter.secretNames(guarded.settingTypes()))
                 .ifPresent(names -> secretSettings.put(guarded, names));
         synchronized (connectors) {
             connectors.add(connector, properties, added -> name);

@@ -2,13 +2,16 @@ package io.patchbay.auth.ticket;
 
 import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
+import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.PlainSecretExchange;
+import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.spi.token.TokenVerifier;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Component;
@@ -27,7 +30,12 @@ public final class TicketAuth implements AuthMethod, TokenVerifier {
 
     @Override
     public AuthExchange begin(AuthRequest request) {
-        return PlainSecretExchange.forToken(request, TokenKind.TICKET, NAME);
+        Principal principal = request.principal();
+        if (!request.details().has("authid") && !principal.isDynamic()) {
+            throw new InvalidOptionException("authid", null, "a username");
+        }
+        return new PlainSecretExchange(
+                token -> principal.verifyToken(kind(), token, NAME).thenApply(AuthOutcome::of));
     }
 
     @Override

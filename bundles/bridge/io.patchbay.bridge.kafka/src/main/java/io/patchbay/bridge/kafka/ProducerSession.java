@@ -64,14 +64,14 @@ class ProducerSession {
      * new session.
      */
     final boolean needsReplacement(BridgeRecord record) {
-        return barrier.wasRejected(record);
+        return barrier.hasFailed(record);
     }
 
     /** Sends a record. Must be called on the mapping's thread. */
     CompletionStage<SendResult> send(BridgeRecord record, PartitionSelector partitionSelector) {
-        SendResult rejection = barrier.rejectIfTripped(record);
-        if (rejection != null) {
-            return CompletableFuture.completedStage(rejection);
+        SendResult earlierFailure = barrier.failIfTripped(record);
+        if (earlierFailure != null) {
+            return CompletableFuture.completedStage(earlierFailure);
         }
         var future = new CompletableFuture<SendResult>();
         try {

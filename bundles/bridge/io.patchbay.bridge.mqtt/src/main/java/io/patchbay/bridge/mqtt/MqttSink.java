@@ -86,14 +86,14 @@ final class MqttSink implements Sink {
     @Override
     public CompletionStage<SendResult> send(BridgeRecord record) {
         try {
-            if (session.barrier().wasRejected(record)) {
+            if (session.barrier().hasFailed(record)) {
                 inFlight.await(DRAIN_TIMEOUT);
                 reconnect(record);
             }
             boolean isAlone = isSuspect(record) && drain();
-            SendResult rejection = session.barrier().rejectIfTripped(record);
-            if (rejection != null) {
-                return CompletableFuture.completedStage(rejection);
+            SendResult earlierFailure = session.barrier().failIfTripped(record);
+            if (earlierFailure != null) {
+                return CompletableFuture.completedStage(earlierFailure);
             }
             if (isAlone) {
                 return CompletableFuture.completedStage(sendAlone(record));
@@ -130,7 +130,7 @@ final class MqttSink implements Sink {
             }
             session.connection().disconnect();
             reconnect(record);
-            SendResult unreachable = session.barrier().rejectIfTripped(record);
+            SendResult unreachable = session.barrier().failIfTripped(record);
             if (unreachable != null) {
                 return unreachable;
             }

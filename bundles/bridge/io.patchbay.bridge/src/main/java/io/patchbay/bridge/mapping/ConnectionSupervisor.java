@@ -256,7 +256,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
                             () -> isClosed || version != expectedVersion,
                             () -> {
                                 Set<String> declared =
-                                        currentConnector.settingTypes().secretNames();
+                                        SecretFilter.secretNames(currentConnector.settingTypes());
                                 currentExecutor.setSecrets(
                                         new SecretFilter(
                                                 currentSpec.settings(), resolved, declared));

@@ -1,6 +1,10 @@
 package io.patchbay.bridge.support;
 
+import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.Setting;
+import io.patchbay.api.config.SettingKey;
+import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.support.spec.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
@@ -57,6 +61,18 @@ public final class SecretFilter {
                                 .sorted(Comparator.comparing(String::length).reversed())
                                 .map(SecretFilter::toRegex)
                                 .collect(Collectors.joining("|")));
+    }
+
+    /** Returns the last name in the key of each secret setting. It is redacted at any depth. */
+    public static Set<String> secretNames(SettingTypes types) {
+        return Stream.of(types.link(), types.sink(), types.source())
+                .map(SettingsBinder::keys)
+                .flatMap(List::stream)
+                .map(SettingKey::setting)
+                .filter(Setting::secret)
+                .map(setting -> setting.key().replace(".*", ""))
+                .map(key -> key.substring(key.lastIndexOf('.') + 1))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static String toRegex(String secret) {

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletionStage;
  * The challenge/response exchange that authenticates one client.
  *
  * <p>Methods are called on the client's event loop and must not block; their stages may complete on
- * any thread. A failed stage rejects the client. Fail it with {@link
- * io.patchbay.api.session.WampException} to report that the router cannot serve the client at
- * present.
+ * any thread. A failed stage rejects the client and counts as a failed login. Instead, fail it with
+ * {@link io.patchbay.api.session.WampException} to report that the router cannot serve the client
+ * at present.
  */
 @ConsumerType
 public interface AuthExchange {

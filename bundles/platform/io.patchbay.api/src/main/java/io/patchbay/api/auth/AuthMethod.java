@@ -24,7 +24,10 @@ public interface AuthMethod {
      */
     String NAME = "wamp.auth.method";
 
-    /** Returns the credentials that a user must have to authenticate with this method. */
+    /**
+     * Returns the credentials that the exchange checks. If there are any, HELLO needs an {@code
+     * authid} unless a dynamic authenticator supplies it.
+     */
     default Set<CredentialType> requiredCredentials() {
         return Set.of();
     }

@@ -59,7 +59,7 @@ import java.util.concurrent.TimeUnit;
  *             @Override
  *             public Sink sink(String mapping, ConfigReader options) {
  *                 return record ->
- *                         client.send(record.topic(), record.payloadOrEmpty())
+ *                         client.send(record.topic(), record.headers(), record.payloadOrEmpty())
  *                                 .thenApply(ack -> SendResult.ACCEPTED);
  *             }
  *

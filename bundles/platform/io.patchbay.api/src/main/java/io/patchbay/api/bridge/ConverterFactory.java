@@ -46,7 +46,10 @@ public interface ConverterFactory {
      */
     Converter create(ConfigReader settings, Usage usage);
 
-    /** Like {@link SettingTypes#secretNames}, for the settings of a converter. Must be constant. */
+    /**
+     * Returns the names of the secret settings, which the router redacts at any depth. Must be
+     * constant.
+     */
     default Set<String> secretSettings() {
         return Set.of();
     }

@@ -7,31 +7,28 @@ import java.util.Set;
 
 /**
  * Preserves record order for sinks that {@linkplain Sink#supportsPipelining support pipelining}:
- * once one record fails, the barrier trips and rejects all later records.
+ * once one record fails, the barrier trips and fails all later records, which the bridge retries.
  *
- * <p>Use one barrier per connection. It cannot be reset. When the bridge retries from the first
- * failed record, replace both the connection and the barrier. Thread-safe.
+ * <p>Use one barrier per client or session of the sink. It cannot be reset. When the bridge retries
+ * from the first failed record, replace both the client and the barrier. Thread-safe.
  */
 public final class OrderingBarrier {
-    private final Set<String> rejectedIds = new HashSet<>();
+    private final Set<String> failedIds = new HashSet<>();
     private SendResult.@Nullable Retry cause;
 
-    /**
-     * Returns whether the record failed or was rejected earlier, which means that the bridge is now
-     * retrying it.
-     */
-    public synchronized boolean wasRejected(BridgeRecord record) {
-        return rejectedIds.contains(record.id());
+    /** Returns whether the record has failed before, which means that the bridge is retrying it. */
+    public synchronized boolean hasFailed(BridgeRecord record) {
+        return failedIds.contains(record.id());
     }
 
     /**
-     * Rejects the record if the barrier has tripped.
+     * Fails the record if the barrier has tripped.
      *
      * @return the failure to report for the record, or {@code null} if it may be sent
      */
-    public synchronized @Nullable SendResult rejectIfTripped(BridgeRecord record) {
+    public synchronized SendResult.@Nullable Retry failIfTripped(BridgeRecord record) {
         if (cause != null) {
-            rejectedIds.add(record.id());
+            failedIds.add(record.id());
         }
         return cause;
     }
@@ -42,7 +39,7 @@ public final class OrderingBarrier {
      * @return {@code true} if the barrier had not tripped before
      */
     public synchronized boolean trip(BridgeRecord record, SendResult.Retry failure) {
-        rejectedIds.add(record.id());
+        failedIds.add(record.id());
         if (cause != null) {
             return false;
         }

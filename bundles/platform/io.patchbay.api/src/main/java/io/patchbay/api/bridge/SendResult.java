@@ -12,7 +12,8 @@ public sealed interface SendResult {
 
     /**
      * Returns a retriable failure, for example because the broker is unreachable, busy or full. The
-     * bridge retries with backoff until the record exceeds the maximum age of its mapping.
+     * bridge retries with backoff, up to the {@code retry.limit} and {@code queue.max_age} of the
+     * mapping.
      */
     static SendResult retry(String cause) {
         return new Retry(cause);

@@ -2,14 +2,8 @@ package io.patchbay.api.bridge;
 
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
-import io.patchbay.api.config.SettingKey;
-import io.patchbay.api.config.SettingsBinder;
 
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The records of {@link Setting}s that a connector reads. From them, the router validates changes,
@@ -34,20 +28,4 @@ public record SettingTypes(
     public record Any(
             @Setting(key = "*") @Description("The connector defines the keys.")
                     Map<String, Object> values) {}
-
-    /**
-     * Returns the last name in the key of each {@linkplain Setting#secret secret} setting. The
-     * router redacts everything under a key of that name at any depth, in addition to passwords in
-     * URLs and keys that look sensitive, such as {@code password}.
-     */
-    public Set<String> secretNames() {
-        return Stream.of(link, sink, source)
-                .map(SettingsBinder::keys)
-                .flatMap(List::stream)
-                .map(SettingKey::setting)
-                .filter(Setting::secret)
-                .map(setting -> setting.key().replace(".*", ""))
-                .map(key -> key.substring(key.lastIndexOf('.') + 1))
-                .collect(Collectors.toUnmodifiableSet());
-    }
 }

@@ -16,8 +16,8 @@ import java.util.List;
  * @param authextra additional authentication details, sent in WELCOME
  * @param roles the active groups. If empty, a realm user has all of its groups, and any other
  *     principal has only {@code authrole}
- * @param authentication the facts that the realm verified at login; null before admission and for
- *     sessions that a bundle opens without a login
+ * @param authentication the facts that the realm verified at login; before admission, null or
+ *     {@link Authentication#unbound}; null for sessions that a bundle opens without a login
  */
 public record Identity(
         String authid,

@@ -13,25 +13,25 @@ class OrderingBarrierTest {
 
     @Test
     void rejectsRecordsOnlyAfterFirstFailure() {
-        assertThat(barrier.rejectIfTripped(newRecord("1"))).isNull();
+        assertThat(barrier.failIfTripped(newRecord("1"))).isNull();
 
         assertThat(barrier.trip(newRecord("1"), new SendResult.Retry("away"))).isTrue();
 
-        assertThat(barrier.rejectIfTripped(newRecord("2"))).isEqualTo(SendResult.retry("away"));
+        assertThat(barrier.failIfTripped(newRecord("2"))).isEqualTo(SendResult.retry("away"));
         assertThat(barrier.trip(newRecord("3"), new SendResult.Retry("later"))).isFalse();
-        assertThat(barrier.rejectIfTripped(newRecord("4"))).isEqualTo(SendResult.retry("away"));
+        assertThat(barrier.failIfTripped(newRecord("4"))).isEqualTo(SendResult.retry("away"));
     }
 
     @Test
     void recognizesRetriedRecords() {
-        barrier.rejectIfTripped(newRecord("accepted"));
+        barrier.failIfTripped(newRecord("accepted"));
         barrier.trip(newRecord("1"), new SendResult.Retry("away"));
-        barrier.rejectIfTripped(newRecord("2"));
+        barrier.failIfTripped(newRecord("2"));
 
-        assertThat(barrier.wasRejected(newRecord("1"))).isTrue();
-        assertThat(barrier.wasRejected(newRecord("2"))).isTrue();
-        assertThat(barrier.wasRejected(newRecord("3"))).isFalse();
-        assertThat(barrier.wasRejected(newRecord("accepted"))).isFalse();
+        assertThat(barrier.hasFailed(newRecord("1"))).isTrue();
+        assertThat(barrier.hasFailed(newRecord("2"))).isTrue();
+        assertThat(barrier.hasFailed(newRecord("3"))).isFalse();
+        assertThat(barrier.hasFailed(newRecord("accepted"))).isFalse();
     }
 
     private static BridgeRecord newRecord(String id) {

@@ -7,10 +7,10 @@ import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.CredentialType;
-import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.auth.ticket.TicketAuth;
 import io.patchbay.core.RouterKit;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.testkit.TestClient;
@@ -54,8 +54,7 @@ class DynamicAuthenticationTest {
                 {"roles": ["staff"], "uri": "com.staff.", "match": "prefix",
                   "permissions": ["wamp.subscribe"]}]}]
             """;
-    private static final AuthMethod TICKET =
-            request -> PlainSecretExchange.forToken(request, TokenKind.TICKET, "ticket");
+    private static final AuthMethod TICKET = new TicketAuth();
 
     private final RouterKit kit = new RouterKit();
     private final TestClient backend;

@@ -3,13 +3,12 @@ package io.patchbay.core.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.api.auth.PlainSecretExchange;
-import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.auth.anonymous.AnonymousAuth;
 import io.patchbay.auth.cryptosign.CryptosignAuth;
 import io.patchbay.auth.password.PasswordAuth;
 import io.patchbay.auth.scram.ScramAuth;
+import io.patchbay.auth.ticket.TicketAuth;
 import io.patchbay.auth.tls.TlsAuth;
 import io.patchbay.auth.trust.TrustAuth;
 import io.patchbay.auth.wampcra.CraAuth;
@@ -80,9 +79,7 @@ class LoginAttackTest {
         kit.addAuthMethod("trust", new TrustAuth());
         kit.addAuthMethod("tls", new TlsAuth());
         kit.addAuthMethod("plugin", ScriptedAuth.challenging("staff"));
-        kit.addAuthMethod(
-                "ticket",
-                request -> PlainSecretExchange.forToken(request, TokenKind.TICKET, "ticket"));
+        kit.addAuthMethod("ticket", new TicketAuth());
     }
 
     @AfterEach
