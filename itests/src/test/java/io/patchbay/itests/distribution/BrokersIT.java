@@ -164,7 +164,7 @@ class BrokersIT {
 
     @Test
     @Tag("extended")
-    void logsInWithEveryMechanismAcrossUpdatesAndReleasesGroups() throws Exception {
+    void logsInWithEveryMechanismAcrossUpdatesAndKeepsGroups() throws Exception {
         try (RouterProcess router =
                 RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)) {
             new KafkaLogins(kafka, kafkaIdentity, router).run();

@@ -117,7 +117,7 @@ final class KafkaLogins {
         replace(LIBRARY, PluginJar.withHeader(library, "Bundle-Version", "2.0.0"));
         assertAllConsume(admin);
 
-        assertDeletionReleasesGroups(admin);
+        assertDeletionKeepsGroups(admin);
     }
 
     private Map<String, Object> link(String name) {
@@ -169,14 +169,17 @@ final class KafkaLogins {
         }
     }
 
-    private void assertDeletionReleasesGroups(AdminClient admin) throws Exception {
+    private void assertDeletionKeepsGroups(AdminClient admin) throws Exception {
         try (Admin broker = Admin.create(Map.of("bootstrap.servers", kafka.plainEndpoint()))) {
             assertThat(groups(broker)).hasSameSizeAs(links.keySet());
             for (String name : links.keySet()) {
                 admin.sendOk("DELETE", "/bridges/login-" + name);
                 admin.sendOk("DELETE", "/bridge_links/" + name);
             }
-            eventually().untilAsserted(() -> assertThat(groups(broker)).isEmpty());
+            for (String name : links.keySet()) {
+                router.awaitLog("no longer using consumer group patchbay-login-" + name);
+            }
+            assertThat(groups(broker)).hasSameSizeAs(links.keySet());
         }
     }
 

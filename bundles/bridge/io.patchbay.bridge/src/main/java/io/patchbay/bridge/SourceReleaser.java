@@ -428,7 +428,8 @@ final class SourceReleaser implements SourceHistory {
                     current.entry().id());
         } else if (current.release().isDone()) {
             ledger.remove(current.entry());
-            LOG.info("Mapping {}: released {}", name, current.entry().id());
+            // The connector decides whether to delete it: Kafka's groups expire at the broker.
+            LOG.info("Mapping {}: no longer using {}", name, current.entry().id());
         }
         errorLogger.update(name, "", System.nanoTime());
 
