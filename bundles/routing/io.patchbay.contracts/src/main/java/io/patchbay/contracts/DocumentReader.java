@@ -19,15 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Parses one interface document, in Bondy's format with some additions. Not thread-safe. */
 final class DocumentReader {
@@ -54,14 +55,17 @@ final class DocumentReader {
     private final String id;
     private final SchemaCompiler.Parser parser;
 
-    /** The schemas of the entries, by their paths in the document. */
-    private final Map<String, ParsedSchema> parsed = new HashMap<>();
+    /** The schemas of the entries by their sources, so that equal ones share a normalized form. */
+    private final Map<Map<String, Object>, ParsedSchema> parsed = new HashMap<>();
+
+    /** The normalized schemas and their definitions that have been charged. */
+    private final Set<Object> charged = Collections.newSetFromMap(new IdentityHashMap<>());
 
     /** The schemas that stay compiled. The compiler shares equal ones. */
     private final Set<Map<String, Object>> validated = new HashSet<>();
 
     private final Map<String, Long> patternSizes = new HashMap<>();
-    private long validatedBytes;
+    private long schemaBytes;
 
     private DocumentReader(SchemaCompiler compiler, Origin origin, Map<String, Object> json) {
         this.compiler = compiler;
@@ -80,7 +84,7 @@ final class DocumentReader {
     }
 
     /**
-     * @param loaded the documents that share the limit on validated schemas, unless replaced
+     * @param loaded the documents that share the limit on schemas, unless replaced
      * @throws ConfigException if the document is invalid
      */
     static InterfaceDocument read(
@@ -93,10 +97,7 @@ final class DocumentReader {
                 loaded.stream().filter(document -> !document.id().equals(reader.id)).toList();
         others.stream()
                 .flatMap(document -> document.entries().stream())
-                .filter(entry -> entry.validation() != Validation.OFF)
-                .flatMap(
-                        entry -> Stream.of(entry.contract().arguments(), entry.contract().result()))
-                .forEach(reader::charge);
+                .forEach(entry -> reader.charge(entry.contract(), entry.validation()));
         InterfaceDocument result = reader.read();
         reader.checkPatternSizes(others);
         return result;
@@ -156,6 +157,13 @@ final class DocumentReader {
         item.getChoice("format", CatalogEntry.FORMAT);
         Contract contract = contract(item, defaults.validation());
         Validation validation = validation(item, contract.uri(), defaults.validation());
+        if (origin == Origin.OPERATOR) {
+            charge(contract, validation);
+            if (schemaBytes > DecodeBudget.DEFAULT_LIMIT_BYTES) {
+                throw item.error(
+                        "makes the schemas of all documents too large for the heap; let the entries refer to fewer definitions");
+            }
+        }
         return new CatalogEntry(
                 Uri.of(realm),
                 contract,
@@ -246,9 +254,7 @@ final class DocumentReader {
             throw json.invalid("type", "\"" + type + "\", which holds all these arguments");
         }
         try {
-            ParsedSchema result = parser.parse(schema);
-            parsed.put(json.path(), result);
-            return result.normalized();
+            return parsed.computeIfAbsent(schema, parser::parse).normalized();
         } catch (IllegalArgumentException e) {
             throw json.error("is invalid, expected " + e.getMessage());
         }
@@ -259,29 +265,33 @@ final class DocumentReader {
         if (!payload.isDescribed() || mode == Validation.OFF) {
             return null;
         }
-        if (origin == Origin.OPERATOR) {
-            charge(payload);
-            if (validatedBytes > DecodeBudget.DEFAULT_LIMIT_BYTES) {
-                throw item.error(
-                        "makes the validated schemas of all documents too large for the heap; validate fewer entries, or let them refer to fewer definitions");
-            }
-        }
         return new PayloadValidator(
                 compile(item.get(prefix + "args_schema"), Schemas.args(payload)),
                 compile(item.get(prefix + "kwargs_schema"), Schemas.kwargs(payload)));
     }
 
-    /** Each schema is compiled with its own copy of the shared definitions that it reaches. */
-    private void charge(PayloadSchema payload) {
-        for (Map<String, Object> schema : List.of(Schemas.args(payload), Schemas.kwargs(payload))) {
-            if (validated.add(schema)) {
-                validatedBytes += DecodeBudget.sizeOf(schema);
+    private void charge(Contract contract, Validation mode) {
+        for (PayloadSchema payload : List.of(contract.arguments(), contract.result())) {
+            charge(Schemas.args(payload), mode);
+            charge(Schemas.kwargs(payload), mode);
+        }
+    }
+
+    /** Each schema lists the shared definitions that it reaches, and compiles its own copy. */
+    private void charge(Map<String, Object> schema, Validation mode) {
+        if (mode != Validation.OFF && validated.add(schema)) {
+            schemaBytes += DecodeBudget.sizeOf(schema);
+        }
+        if (charged.add(schema)) {
+            for (var definition : Schemas.object(schema.get(Schemas.DEFS)).entrySet()) {
+                Object unshared = charged.add(definition.getValue()) ? definition.getValue() : true;
+                schemaBytes += DecodeBudget.sizeOf(Map.of(definition.getKey(), unshared));
             }
         }
     }
 
     private JsonSchema compile(ConfigReader json, Map<String, Object> schema) {
-        ParsedSchema declared = parsed.get(json.path());
+        ParsedSchema declared = json.value() == null ? null : parsed.get(json.asMap());
         try {
             if (declared == null) {
                 return compiler.compile(schema);

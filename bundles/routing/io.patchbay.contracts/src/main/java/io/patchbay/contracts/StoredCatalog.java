@@ -130,6 +130,7 @@ final class StoredCatalog implements AutoCloseable {
     CompletionStage<Void> load(Map<String, Object> json) {
         return submit(
                 () -> {
+                    requireStore(); // skips the work that is still queued when the bundle stops
                     InterfaceDocument document = parse(json);
                     document.entries().forEach(this::checkOwner);
                     replace(document.id(), document.splitByRealm());
@@ -283,6 +284,7 @@ final class StoredCatalog implements AutoCloseable {
     @Override
     public synchronized void close() {
         registration.close();
+        store = null;
         worker.shutdown();
     }
 }

@@ -166,6 +166,36 @@ class CatalogTest {
     }
 
     @Test
+    void limitsSchemasThatAreNotValidatedAndCountsEqualOnesOnce() {
+        node.load(largeDocument("first", 0.9));
+
+        assertThatThrownBy(() -> node.load(widelyReferringDocument("second", 0.2, "%d")))
+                .hasMessageContaining("too large for the heap");
+        node.load(widelyReferringDocument("second", 0.2, "same"));
+    }
+
+    /**
+     * Returns a document without validation, whose entries each reach definitions with long names.
+     *
+     * @param fraction how much of the limit the names take if the schemas differ
+     * @param title the format of each schema's title, whose argument is the index of the entry
+     */
+    private static Map<String, Object> widelyReferringDocument(
+            String id, double fraction, String title) {
+        String name = "x".repeat(1 << 18);
+        double count = fraction * DecodeBudget.DEFAULT_LIMIT_BYTES / DecodeBudget.sizeOf(name);
+        String entry =
+                "{'kind': 'topic', 'uri': '%s%d', 'args_schema': {'$ref': '#/$defs/Root', 'title': '%s'}}";
+        String entries =
+                LongStream.range(0, (long) count)
+                        .mapToObj(i -> entry.formatted(id, i, title.formatted(i)))
+                        .collect(Collectors.joining(","));
+        var document = new HashMap<>(document(id, "off", entries));
+        document.put("$defs", Map.of("Root", Map.of("$ref", "#/$defs/" + name), name, Map.of()));
+        return document;
+    }
+
+    @Test
     void limitsThePatternsOfAllDocumentsTogether() {
         var compiler = new SchemaCompilerService();
         var large = Map.of("a+", DecodeBudget.DEFAULT_LIMIT_BYTES);
