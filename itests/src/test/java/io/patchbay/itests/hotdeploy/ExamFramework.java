@@ -166,6 +166,9 @@ final class ExamFramework implements AutoCloseable {
                         frameworkProperty("felix.fileinstall.dir")
                                 .value(base.resolve("etc").toString()),
                         frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),
+                        // As in the launcher. Otherwise FileInstall rewrites a changed file, and
+                        // may read it again while it is empty.
+                        frameworkProperty("felix.fileinstall.enableConfigSave").value("false"),
                         vmOption("--enable-native-access=ALL-UNNAMED"),
                         // Most code runs only until its bundle is replaced.
                         vmOption("-XX:TieredStopAtLevel=1"),
