@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A journal-backed outbox that survives crashes. Events after the last checkpoint are sent again
@@ -34,6 +34,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private static final long SEGMENT_BYTES = 32L << 20;
 
     private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
+    private static final int PEEK_BUFFER_BYTES = 16 << 10;
 
     /** A shorter queue keeps up with its destination, and may exceed the share of its realm. */
     private static final int DRAINING_BYTES = 64 << 10;
@@ -43,8 +44,8 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private final Journal journal;
     private final JournalReader reader;
 
-    /** Entries that were already read and will be returned again. */
-    private final Deque<Entry> redeliveries = new ArrayDeque<>();
+    /** Entries that were already read and will be returned again, by end position. */
+    private final NavigableMap<Long, Entry> redeliveries = new TreeMap<>();
 
     /** The holes found on open, whose events are not part of the size. */
     private final RangeSet uncounted = new RangeSet();
@@ -54,6 +55,12 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private final QueuedEventCodec decoder;
     private final InFlightEntries inFlight;
     private byte @Nullable [] undecodedRecord;
+
+    /** Stays open between calls of {@link #peek}, which usually continue where the last ended. */
+    private @Nullable JournalReader peekReader;
+
+    /** The sequence number of the last event that {@link #reader} has passed. */
+    private long sequence;
 
     /** Read without the lock, which is held during I/O. */
     private volatile long size;
@@ -199,6 +206,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
                 return null;
             }
         }
+        sequence += record == null ? 0 : 1;
         unread -= record == null ? 0 : 1;
         if (reader.position() >= countedEnd && unread > 0) {
             countLoss(unread);
@@ -263,7 +271,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     @Override
     public synchronized @Nullable Entry next() throws IOException {
         while (!redeliveries.isEmpty()) {
-            Entry redelivery = redeliveries.remove();
+            Entry redelivery = redeliveries.pollFirstEntry().getValue();
             if (!redelivery.isAcknowledged) {
                 return redelivery;
             }
@@ -279,12 +287,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
 
             undecodedRecord = null;
             if (event.isPresent()) {
-                String originalId = event.get().id();
-                String id =
-                        originalId == null
-                                ? QueueJournal.eventId(files.id(), reader.position())
-                                : originalId;
-                var entry = new Entry(id, reader.position(), event.get());
+                Entry entry = newEntry(event.get(), reader.position(), sequence);
                 inFlight.add(entry);
                 return entry;
             }
@@ -294,16 +297,57 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
     }
 
+    private Entry newEntry(QueuedEvent event, long end, long number) {
+        String originalId = event.id();
+        String id = originalId == null ? QueueJournal.eventId(files.id(), end) : originalId;
+        return new Entry(id, end, number, event);
+    }
+
+    @Override
+    public synchronized @Nullable Entry peek(@Nullable Entry previous) throws IOException {
+        long from = previous == null ? 0 : previous.end;
+        for (Entry entry : redeliveries.tailMap(from, false).values()) {
+            if (!entry.isAcknowledged) {
+                return new Entry(entry.id(), entry.end, Entry.PEEKED, entry.event());
+            }
+        }
+        // Damaged records are passed over here. They are counted when next() reaches them.
+        JournalReader ahead = peekReaderAt(Math.max(from, inFlight.tail()));
+        for (byte[] record = ahead.next(); record != null; record = ahead.next()) {
+            Optional<QueuedEvent> event = decoder.read(record);
+            if (event.isPresent()) {
+                return newEntry(event.get(), ahead.position(), Entry.PEEKED);
+            }
+        }
+        return null;
+    }
+
+    private JournalReader peekReaderAt(long position) throws IOException {
+        if (peekReader == null || peekReader.position() > position) {
+            closePeekReader();
+            peekReader = new JournalReader(journal, position, PEEK_BUFFER_BYTES);
+        }
+        peekReader.seek(position);
+        return peekReader;
+    }
+
+    private void closePeekReader() throws IOException {
+        if (peekReader != null) {
+            peekReader.close();
+            peekReader = null;
+        }
+    }
+
     @Override
     public synchronized int rewind() {
         redeliveries.clear();
-        redeliveries.addAll(inFlight.unacknowledged());
+        inFlight.unacknowledged().forEach(entry -> redeliveries.put(entry.end, entry));
         return 0;
     }
 
     @Override
     public synchronized boolean acknowledge(Entry entry) {
-        if (entry.isAcknowledged) {
+        if (entry.isAcknowledged || entry.sequence() == Entry.PEEKED) {
             return false;
         }
         size--;
@@ -314,7 +358,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     @Override
     public synchronized void checkpoint() throws IOException {
         if (journal.start() != inFlight.head()) {
-
+            closePeekReader(); // an open file keeps its space
             journal.deleteBefore(inFlight.head());
             files.onChange();
         }
@@ -368,7 +412,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         try {
             Entry first = inFlight.oldestTimestamp() == 0 ? next() : null;
             if (first != null) {
-                redeliveries.addFirst(first);
+                redeliveries.put(first.end, first);
             }
         } catch (IOException e) {
             LOG.debug("Failed to read the timestamp of the oldest queued event", e);
@@ -389,6 +433,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
         try (files;
                 reader) {
+            closePeekReader();
             checkpoint();
         }
     }

@@ -84,6 +84,11 @@ final class InFlightEntries {
         tail = position;
     }
 
+    /** Returns the position up to which the outbox has been read. */
+    long tail() {
+        return tail;
+    }
+
     boolean isEmpty() {
         return first == null;
     }

@@ -44,9 +44,14 @@ public final class MemoryOutbox implements Outbox {
         if (event == null) {
             return null;
         }
-        var entry = new Entry(idPrefix + "-" + ++sequence, sequence, event);
+        var entry = new Entry(idPrefix + "-" + ++sequence, sequence, sequence, event);
         inFlight.add(entry);
         return entry;
+    }
+
+    @Override
+    public @Nullable Entry peek(@Nullable Entry previous) {
+        return null; // an event that is sent ahead of its turn would be sent twice
     }
 
     @Override

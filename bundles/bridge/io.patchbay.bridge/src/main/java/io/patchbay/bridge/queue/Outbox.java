@@ -12,6 +12,9 @@ import java.util.List;
 public interface Outbox extends AutoCloseable {
     /** An event that has been read. It remains in the outbox until it is acknowledged. */
     final class Entry {
+        /** The sequence number of an entry that the outbox does not track. */
+        static final long PEEKED = -1;
+
         /** The links and the start position are maintained by {@link InFlightEntries}. */
         @Nullable Entry previous;
 
@@ -19,18 +22,29 @@ public interface Outbox extends AutoCloseable {
         long start;
         final long end;
         volatile boolean isAcknowledged;
+        private final long sequence;
         private final String id;
         private final QueuedEvent event;
 
-        Entry(String id, long end, QueuedEvent event) {
+        Entry(String id, long end, long sequence, QueuedEvent event) {
             this.id = id;
             this.end = end;
+            this.sequence = sequence;
             this.event = event;
         }
 
         /** Returns a unique event ID that is stable across restarts. */
         public String id() {
             return id;
+        }
+
+        /**
+         * Returns a number that increases by one per event in queue order, including the finished
+         * events that are skipped. Only differences are stable across restarts. Unspecified for a
+         * result of {@link Outbox#peek}.
+         */
+        public long sequence() {
+            return sequence;
         }
 
         public QueuedEvent event() {
@@ -48,6 +62,16 @@ public interface Outbox extends AutoCloseable {
 
     /** Returns the next entry, or {@code null} if there is none. */
     @Nullable Entry next() throws IOException;
+
+    /**
+     * Returns an event that {@link #next} has yet to return, without consuming it. Acknowledging
+     * the result has no effect.
+     *
+     * @param previous an earlier result from this instance, or {@code null} to get the first event
+     * @return the first such event after {@code previous}, or {@code null} if there is none or the
+     *     outbox is at-most-once
+     */
+    @Nullable Entry peek(@Nullable Entry previous) throws IOException;
 
     /**
      * Makes all in-flight entries available again. An at-most-once outbox discards them instead.
