@@ -4,7 +4,6 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.journal.Journal;
 import io.patchbay.journal.JournalReader;
 import io.patchbay.journal.JournalRecord;
-import io.patchbay.journal.RangeSet;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
@@ -47,9 +46,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     /** Entries that were already read and will be returned again, by end position. */
     private final NavigableMap<Long, Entry> redeliveries = new TreeMap<>();
 
-    /** The holes found on open, whose events are not part of the size. */
-    private final RangeSet uncounted = new RangeSet();
-
+    private final EventCount count;
     private final QueueJournal files;
     private final QueuedEventCodec encoder;
     private final QueuedEventCodec decoder;
@@ -62,13 +59,6 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     /** The sequence number of the last event that {@link #reader} has passed. */
     private long sequence;
 
-    /** Read without the lock, which is held during I/O. */
-    private volatile long size;
-
-    /** The events before {@link #countedEnd} that are part of the size and have not been read. */
-    private long unread;
-
-    private long countedEnd;
     private boolean isClosed;
 
     public DurableOutbox(Path directory, DataOwner owner, FormatLookup formats) throws IOException {
@@ -99,22 +89,18 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         this.inFlight = new InFlightEntries(journal.start());
         this.encoder = new QueuedEventCodec(formats);
         this.decoder = new QueuedEventCodec(formats);
-        this.size = countRecords();
-        this.unread = size;
-        this.countedEnd = journal.end();
+        this.count = new EventCount(journal, countRecords(), stats);
         this.reader = new JournalReader(journal, journal.start());
-        stats.recovered.add(size);
-        journal.holes().forEach(hole -> uncounted.add(hole.start(), hole.end()));
     }
 
     private long countRecords() throws IOException {
-        long count = 0;
+        long records = 0;
         try (var scanner = new JournalReader(journal, journal.start())) {
             while (scanner.next() != null) {
-                count++;
+                records++;
             }
         }
-        return count;
+        return records;
     }
 
     @Override
@@ -128,9 +114,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
         journal.commit();
         synchronized (this) {
-            size += appended;
-            unread += appended;
-            countedEnd = journal.end();
+            count.onAdded(appended, journal.end());
         }
         files.onChange();
     }
@@ -206,12 +190,11 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
                 return null;
             }
         }
-        sequence += record == null ? 0 : 1;
-        unread -= record == null ? 0 : 1;
-        if (reader.position() >= countedEnd && unread > 0) {
-            countLoss(unread);
-            unread = 0;
+        if (record != null) {
+            sequence++;
+            count.onRead();
         }
+        count.onReaderAt(reader.position());
         return record;
     }
 
@@ -238,33 +221,14 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         files.markSkipped(List.of(new Range(position, hole.end())), hole.end());
         reader.seek(hole.end());
         inFlight.skipTo(hole.end());
-        if (uncounted.remove(position, hole.end()) > 0) {
-            countRecovered();
-        }
-        unread--;
-        countLoss(1); // the exact number is known at the end of the queue
+        count.onHoleSkipped(position, hole.end());
         return true;
-    }
-
-    private synchronized void countRecovered() {
-        size++;
-        unread++;
-        stats.recovered.increment();
-    }
-
-    private synchronized void countLoss(long events) {
-        size -= events;
-        stats.droppedCorrupt.add(events);
     }
 
     @Override
     public synchronized boolean repair(List<JournalRecord> records) throws IOException {
         List<JournalRecord> repaired = isClosed ? List.of() : journal.repair(records);
-        for (JournalRecord record : repaired) {
-            if (uncounted.remove(record.position(), record.end()) > 0) {
-                countRecovered();
-            }
-        }
+        repaired.forEach(record -> count.onFoundInHole(record.position(), record.end()));
         return !repaired.isEmpty();
     }
 
@@ -293,7 +257,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
             }
             inFlight.skipTo(reader.position());
             DamageReports.report(journal.owner(), directory, 0, "an event cannot be decoded");
-            countLoss(1);
+            count.onLost(1);
         }
     }
 
@@ -350,7 +314,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         if (entry.isAcknowledged || entry.sequence() == Entry.PEEKED) {
             return false;
         }
-        size--;
+        count.onFinished(1);
         inFlight.acknowledge(entry);
         return true;
     }
@@ -380,7 +344,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
             }
             inFlight.skipTo(reader.position());
         }
-        size -= dropped;
+        count.onFinished(dropped);
         checkpoint();
         return dropped;
     }
@@ -422,14 +386,14 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
 
     @Override
     public long size() {
-        return size;
+        return count.size();
     }
 
     @Override
     public synchronized void close() throws IOException {
         if (!isClosed) {
             isClosed = true;
-            stats.returned.add(size);
+            stats.returned.add(size());
         }
         try (files;
                 reader) {
