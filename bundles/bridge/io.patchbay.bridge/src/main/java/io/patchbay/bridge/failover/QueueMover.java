@@ -4,6 +4,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Move;
 import io.patchbay.bridge.failover.QueueReplicationMessage.Moved;
 import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.journal.JournalRecord;
 
@@ -92,9 +93,11 @@ final class QueueMover {
         batchBytes = Math.min(batchBytes, peer.batchBytes());
         QueueJournal.Batch batch = files.read(start, files.journal().end(), batchBytes);
         List<JournalRecord> records =
-                leader.queue instanceof DeadLetterQueue deadLetters
-                        ? deadLetters.retainExisting(batch.records())
-                        : batch.records();
+                switch (leader.queue) {
+                    case DeadLetterQueue deadLetters -> deadLetters.retainExisting(batch.records());
+                    case DurableOutbox outbox -> outbox.retainUnfinished(batch.records());
+                    default -> batch.records();
+                };
         if (files.isAwaitingRepair()) {
             error = "it is being repaired";
         } else if (!records.stream().allMatch(peer::canSend)) {

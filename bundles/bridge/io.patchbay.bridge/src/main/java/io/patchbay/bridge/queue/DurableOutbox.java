@@ -1,5 +1,6 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.bridge.queue.FinishedRanges.EventRange;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.journal.Journal;
 import io.patchbay.journal.JournalReader;
@@ -25,7 +26,8 @@ import java.util.TreeMap;
 
 /**
  * A journal-backed outbox that survives crashes. Events after the last checkpoint are sent again
- * after a restart. Reading stops at a hole while another node may fill it.
+ * after a crash, but only the unacknowledged ones after {@link #close}. Reading stops at a hole
+ * while another node may fill it.
  */
 public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(DurableOutbox.class);
@@ -46,6 +48,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     /** Entries that were already read and will be returned again, by end position. */
     private final NavigableMap<Long, Entry> redeliveries = new TreeMap<>();
 
+    private final FinishedRanges finished;
     private final EventCount count;
     private final QueueJournal files;
     private final QueuedEventCodec encoder;
@@ -89,8 +92,11 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         this.inFlight = new InFlightEntries(journal.start());
         this.encoder = new QueuedEventCodec(formats);
         this.decoder = new QueuedEventCodec(formats);
-        this.count = new EventCount(journal, countRecords(), stats);
+        this.finished = new FinishedRanges(directory);
+        long unfinished = countRecords() - finished.restore(journal, files.id());
+        this.count = new EventCount(journal, unfinished, stats);
         this.reader = new JournalReader(journal, journal.start());
+        advance();
     }
 
     private long countRecords() throws IOException {
@@ -115,6 +121,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         journal.commit();
         synchronized (this) {
             count.onAdded(appended, journal.end());
+            count.onReaderAt(reader.position()); // the reader may be ahead of the count
         }
         files.onChange();
     }
@@ -178,7 +185,8 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     }
 
     /**
-     * Reads the next record if it starts before a position, and counts the events lost before it.
+     * Reads the next record if it starts before a position. The caller must {@link #advance} once
+     * it has dealt with the record.
      *
      * @param awaitsRepair whether to return {@code null} at a hole that may still be filled
      */
@@ -194,8 +202,22 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
             sequence++;
             count.onRead();
         }
-        count.onReaderAt(reader.position());
         return record;
+    }
+
+    /**
+     * Moves past what was read and the finished events that follow it. Skipping them now instead of
+     * on the next read lets the checkpoint pass them, and keeps the head of the queue at an
+     * unfinished event.
+     */
+    private void advance() {
+        EventRange range = finished.containing(reader.position());
+        if (range != null) {
+            reader.seek(range.end());
+            sequence += range.events();
+        }
+        inFlight.skipTo(reader.position());
+        count.onReaderAt(reader.position());
     }
 
     /** Returns whether reading can continue. */
@@ -220,8 +242,8 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
         files.markSkipped(List.of(new Range(position, hole.end())), hole.end());
         reader.seek(hole.end());
-        inFlight.skipTo(hole.end());
         count.onHoleSkipped(position, hole.end());
+        advance();
         return true;
     }
 
@@ -229,6 +251,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     public synchronized boolean repair(List<JournalRecord> records) throws IOException {
         List<JournalRecord> repaired = isClosed ? List.of() : journal.repair(records);
         repaired.forEach(record -> count.onFoundInHole(record.position(), record.end()));
+        count.onReaderAt(reader.position()); // the repair may come too late
         return !repaired.isEmpty();
     }
 
@@ -248,14 +271,16 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
                 return null;
             }
             Optional<QueuedEvent> event = decoder.read(undecodedRecord);
-
+            EventRange range = EventRange.of(undecodedRecord, reader.position());
             undecodedRecord = null;
             if (event.isPresent()) {
                 Entry entry = newEntry(event.get(), reader.position(), sequence);
+                entry.checksum = range.checksum();
                 inFlight.add(entry);
+                advance();
                 return entry;
             }
-            inFlight.skipTo(reader.position());
+            advance();
             DamageReports.report(journal.owner(), directory, 0, "an event cannot be decoded");
             count.onLost(1);
         }
@@ -278,6 +303,11 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         // Damaged records are passed over here. They are counted when next() reaches them.
         JournalReader ahead = peekReaderAt(Math.max(from, inFlight.tail()));
         for (byte[] record = ahead.next(); record != null; record = ahead.next()) {
+            EventRange range = finished.containing(ahead.position() - 1);
+            if (range != null) {
+                ahead.seek(range.end());
+                continue;
+            }
             Optional<QueuedEvent> event = decoder.read(record);
             if (event.isPresent()) {
                 return newEntry(event.get(), ahead.position(), Entry.PEEKED);
@@ -316,12 +346,16 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
         count.onFinished(1);
         inFlight.acknowledge(entry);
+        if (entry.end > inFlight.head()) {
+            finished.add(new EventRange(entry.start, entry.end, 1, entry.checksum));
+        }
         return true;
     }
 
     @Override
     public synchronized void checkpoint() throws IOException {
         if (journal.start() != inFlight.head()) {
+            finished.removeBefore(inFlight.head());
             closePeekReader(); // an open file keeps its space
             journal.deleteBefore(inFlight.head());
             files.onChange();
@@ -339,10 +373,11 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         if (inFlight.isEmpty() && inFlight.head() < end) {
             dropped += undecodedRecord == null ? 0 : 1;
             undecodedRecord = null;
+            advance();
             while (readRecord(end, false) != null) {
                 dropped++;
+                advance();
             }
-            inFlight.skipTo(reader.position());
         }
         count.onFinished(dropped);
         checkpoint();
@@ -354,6 +389,14 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         if (!isClosed && position > inFlight.head()) {
             stats.returned.add(discardBefore(Math.min(position, journal.end())));
         }
+    }
+
+    /** Returns those records of this queue that have not been acknowledged or dropped. */
+    public synchronized List<JournalRecord> retainUnfinished(List<JournalRecord> records) {
+        return records.stream()
+                .filter(record -> record.end() > inFlight.head())
+                .filter(record -> finished.containing(record.position()) == null)
+                .toList();
     }
 
     @Override
@@ -391,14 +434,22 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
 
     @Override
     public synchronized void close() throws IOException {
-        if (!isClosed) {
-            isClosed = true;
-            stats.returned.add(size());
-        }
+        // A mapping that is slow to stop is interrupted, which would make the writes fail.
+        boolean wasInterrupted = Thread.interrupted();
         try (files;
                 reader) {
+            if (!isClosed) {
+                isClosed = true;
+                stats.returned.add(size());
+                finished.removeBefore(inFlight.head());
+                finished.save(files.id());
+            }
             closePeekReader();
             checkpoint();
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -21,6 +21,10 @@ public interface Outbox extends AutoCloseable {
         @Nullable Entry next;
         long start;
         final long end;
+
+        /** The checksum of the record, for {@link FinishedRanges}. */
+        long checksum;
+
         volatile boolean isAcknowledged;
         private final long sequence;
         private final String id;

@@ -104,4 +104,25 @@ class QueueMoverTest {
         assertThat(leave(second, "n3")).isEmpty();
         assertThat(third.deadLetters.size()).isOne();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void movesOnlyUnfinishedEvents(boolean isRestarted) throws IOException {
+        var first = cluster.start("n1");
+        var second = cluster.start("n2");
+        first.publish(1, 2, 3, 4);
+        first.outbox.next(); // stays in flight
+        first.send(2);
+        cluster.advanceSeconds(1);
+        if (isRestarted) {
+            first.stop();
+            first = cluster.start("n1");
+        }
+
+        assertThat(leave(first, "n2")).isEmpty();
+        second.send(10);
+
+        assertThat(cluster.received).containsExactly(2L, 3L, 1L, 4L);
+        assertThat(first.outbox.size()).isZero();
+    }
 }

@@ -15,12 +15,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 class DurableOutboxTest {
     private static final DataOwner OWNER = new DataOwner(DataOwner.Kind.QUEUE, "shop", "orders");
@@ -97,11 +101,11 @@ class DurableOutboxTest {
         }
 
         try (Outbox outbox = open()) {
-            assertThat(outbox.size()).isEqualTo(8);
+            assertThat(outbox.size()).isEqualTo(7);
             Outbox.Entry next = outbox.next();
             assertThat(next.id()).isEqualTo(id);
             assertThat(next.event().publication()).isEqualTo(2);
-            assertThat(readRemaining(outbox)).containsExactly(3L, 4L, 5L, 6L, 7L, 8L, 9L);
+            assertThat(readRemaining(outbox)).containsExactly(4L, 5L, 6L, 7L, 8L, 9L);
         }
     }
 
@@ -251,5 +255,112 @@ class DurableOutboxTest {
             assertThat(peekRemaining(outbox)).containsExactly(0L, 2L, 3L, 4L);
             assertThat(outbox.size()).isEqualTo(4);
         }
+    }
+
+    /** Opens the outbox, adds events, acknowledges those that match, and closes it. */
+    private void finish(List<QueuedEvent> added, LongPredicate isFinished) throws IOException {
+        try (Outbox outbox = open()) {
+            outbox.add(added);
+            stats.received.add(added.size());
+            for (Outbox.Entry entry : take(outbox, (int) outbox.size())) {
+                if (isFinished.test(entry.event().publication()) && outbox.acknowledge(entry)) {
+                    stats.delivered.increment();
+                }
+            }
+        }
+    }
+
+    private void assertUnfinished(Long... publications) throws IOException {
+        try (Outbox outbox = open()) {
+            assertThat(outbox.size()).isEqualTo(publications.length);
+            assertThat(peekRemaining(outbox)).isEqualTo(List.of(publications));
+            assertThat(readRemaining(outbox)).isEqualTo(List.of(publications));
+            assertThat(outbox.size()).isEqualTo(publications.length);
+        }
+    }
+
+    private Path firstSegment() {
+        return directory.resolve("queue/" + "0".repeat(16) + ".log");
+    }
+
+    @Test
+    void keepsScatteredEventsFinishedAcrossRestarts() throws IOException {
+        finish(events(0, 110_000), i -> i % 11 != 0);
+        open().close();
+        assertUnfinished(LongStream.range(0, 10_000).mapToObj(i -> i * 11).toArray(Long[]::new));
+        finish(List.of(), i -> i != 11 && i != 99_000);
+
+        try (Outbox outbox = open()) {
+            List<Outbox.Entry> rest = take(outbox, 2);
+            assertThat(rest.get(1).sequence() - rest.get(0).sequence()).isEqualTo(99_000 - 11);
+            rest.forEach(outbox::acknowledge);
+            stats.delivered.add(2);
+            assertThat(outbox.size()).isZero();
+            assertThat(outbox.bytes()).isZero();
+        }
+        assertThat(stats.delivered.sum()).isEqualTo(110_000);
+        assertThat(BridgeInvariant.unresolved(stats)).isZero();
+        assertThat(directory.resolve("queue.finished")).doesNotExist();
+    }
+
+    @Test
+    void doesNotCountFinishedEventsAsDropped() throws IOException {
+        finish(events(0, 12), i -> i % 3 != 0);
+        try (Outbox outbox = open()) {
+            assertThat(outbox.dropOldest(1)).isEqualTo(1);
+            assertThat(outbox.dropOldest(outbox.bytes() / 2)).isEqualTo(2);
+        }
+        assertUnfinished(9L);
+    }
+
+    @Test
+    void repeatsFinishedEventsIfTheirFileIsDamaged() throws IOException {
+        finish(events(0, 3), i -> i == 1);
+        Path file = directory.resolve("queue.finished");
+        byte[] intact = Files.readAllBytes(file);
+        for (int i = 0; i < intact.length; i++) {
+            byte[] flipped = intact.clone();
+            flipped[i] ^= 1;
+            for (byte[] damaged : List.of(flipped, Arrays.copyOf(intact, i))) {
+                Files.write(file, damaged);
+                assertUnfinished(0L, 1L, 2L);
+            }
+        }
+    }
+
+    @Test
+    void sendsNewEventsAtPositionsOfFinishedOnes() throws IOException {
+        finish(events(0, 3), i -> i == 1);
+        Path file = directory.resolve("queue.finished");
+        byte[] stale = Files.readAllBytes(file);
+        // The journal keeps its ID, but starts again.
+        Files.write(firstSegment(), new byte[0]);
+        Files.delete(directory.resolve("queue/committed"));
+        finish(events(3, 3), i -> false);
+        Files.write(file, stale);
+
+        assertUnfinished(3L, 4L, 5L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sendsUnfinishedEventsAroundDamagedFinishedOnes(boolean isDamagedWhileOpen)
+            throws IOException {
+        finish(events(0, 12), i -> i % 3 != 0);
+        byte[] segment = Files.readAllBytes(firstSegment());
+        Arrays.fill(segment, segment.length / 12 * 2, segment.length / 12 * 5, (byte) 0);
+        if (!isDamagedWhileOpen) {
+            Files.write(firstSegment(), segment);
+        }
+        try (Outbox outbox = open()) {
+            Files.write(firstSegment(), segment);
+            List<Long> remaining = readRemaining(outbox);
+            assertThat(remaining)
+                    .isEqualTo(
+                            isDamagedWhileOpen ? List.of(0L, 6L, 9L) : List.of(0L, 1L, 5L, 6L, 9L));
+            assertThat(outbox.size()).isEqualTo(remaining.size());
+        }
+        assertThat(stats.droppedCorrupt.sum()).isEqualTo(1);
+        assertThat(BridgeInvariant.unresolved(stats)).isZero();
     }
 }
