@@ -69,7 +69,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     private volatile String overdueResult = "";
     private volatile @Nullable Outbox outbox;
-    private volatile OutboxWriter.@Nullable Worker activeWorker;
+    private volatile @Nullable OutboxWorker activeWorker;
     private volatile @Nullable OutboxDispatcher activeDispatcher;
     private volatile @Nullable ReplicationHandle activeReplication;
 
@@ -94,7 +94,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     protected void process() throws IOException, InterruptedException {
         try (Outbox currentOutbox = openOutbox();
                 ReplicationHandle replication = startReplication(currentOutbox);
-                OutboxWriter.Worker worker = startWriter(currentOutbox, replication)) {
+                OutboxWorker worker = startWriter(currentOutbox, replication)) {
             outbox = currentOutbox;
             hasFailed = false;
             activeWorker = worker;
@@ -114,8 +114,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
         }
     }
 
-    private OutboxWriter.Worker startWriter(
-            Outbox target, @Nullable ReplicationHandle replication) {
+    private OutboxWorker startWriter(Outbox target, @Nullable ReplicationHandle replication) {
         MappingSpec.Queue queue = spec().queue();
         var limits =
                 new OutboxWriter.QueueLimits(queue.bytesMax(), queue.whenFull(), spec().delivery());
@@ -144,7 +143,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
      */
     @Override
     public CompletionStage<Void> takeOver(List<QueuedEvent> events, boolean isUrgent) {
-        OutboxWriter.Worker worker = activeWorker;
+        OutboxWorker worker = activeWorker;
         if (worker == null
                 || !(outbox instanceof DurableOutbox queue)
                 || (!isUrgent && queue.bytes() > spec().queue().bytesMax() / 2)) {
@@ -202,7 +201,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     @Override
     protected void afterStop() {
-        OutboxWriter.Worker worker = activeWorker;
+        OutboxWorker worker = activeWorker;
         if (worker != null) {
             // the mapping thread is stuck, and a replacement may now write to the queue
             worker.close();
@@ -246,7 +245,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     /** Also returns {@code true} after a disk failure, so that the queue is reopened. */
     @Override
     protected boolean shouldStop() {
-        OutboxWriter.Worker worker = activeWorker;
+        OutboxWorker worker = activeWorker;
         return isClosed() || hasFailed || (worker != null && worker.hasFailed());
     }
 

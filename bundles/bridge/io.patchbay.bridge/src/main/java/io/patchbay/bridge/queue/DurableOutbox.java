@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A journal-backed outbox that survives crashes. Events after the last checkpoint are sent again
@@ -62,6 +63,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     /** The sequence number of the last event that {@link #reader} has passed. */
     private long sequence;
 
+    private Runnable capacityListener = () -> {};
     private boolean isClosed;
 
     public DurableOutbox(Path directory, DataOwner owner, FormatLookup formats) throws IOException {
@@ -151,12 +153,28 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
     }
 
-    /** Returns the file system of the queue. */
-    public Disk disk() {
-        return journal.disk();
+    /** Includes what a takeover has added beyond the limit, which one event must not displace. */
+    @Override
+    public long capacityWhenDropping(long maxBytes) {
+        return Math.max(maxBytes, bytes());
     }
 
-    /** Declares the configured size limit to the disk budget. */
+    @Override
+    public synchronized void setCapacityListener(Runnable listener) {
+        capacityListener = listener;
+    }
+
+    @Override
+    public boolean isStalled() {
+        return journal.disk().isStalled();
+    }
+
+    @Override
+    public void failOnStall(CompletableFuture<?> result) {
+        journal.disk().failOnStall(result, IOException::new);
+    }
+
+    @Override
     public void setLimit(long bytes) {
         journal.setLimit(bytes);
     }
@@ -165,18 +183,20 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
      * Reserves disk space for events. A short queue gets it even if the realm's share is full,
      * because queue copies and dead letters drain through it. Does not block.
      */
+    @Override
     public Disk.@Nullable Lease tryReserve(long bytes) {
-        return disk().tryReserve(journal.owner(), bytes, bytes() < DRAINING_BYTES);
+        return journal.disk().tryReserve(journal.owner(), bytes, bytes() < DRAINING_BYTES);
     }
 
-    /** Counts events for which there was no space, and returns the reason. */
+    @Override
     public String refuse(long events) {
-        return disk().refuse(journal.owner(), events);
+        return journal.disk().refuse(journal.owner(), events);
     }
 
     /**
      * Deletes the active segment if all its events are acknowledged. Requires the adding thread.
      */
+    @Override
     public synchronized void reclaimSpace() throws IOException {
         if (journal.isReclaimable()) {
             reader.close(); // an open file keeps its space
@@ -358,6 +378,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
             finished.removeBefore(inFlight.head());
             closePeekReader(); // an open file keeps its space
             journal.deleteBefore(inFlight.head());
+            capacityListener.run();
             files.onChange();
         }
     }

@@ -20,6 +20,7 @@ public final class MemoryOutbox implements Outbox {
     private final String idPrefix = Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final Deque<QueuedEvent> pending = new ArrayDeque<>();
     private final SequencedSet<Entry> inFlight = new LinkedHashSet<>();
+    private Runnable capacityListener = () -> {};
     private long sequence;
     private long size;
     private final BufferAccount memory = new BufferAccount("an at-most-once queue");
@@ -69,7 +70,13 @@ public final class MemoryOutbox implements Outbox {
         entry.isAcknowledged = true;
         size--;
         memory.add(-entry.event().memoryBytes());
+        capacityListener.run();
         return true;
+    }
+
+    @Override
+    public synchronized void setCapacityListener(Runnable listener) {
+        capacityListener = listener;
     }
 
     @Override

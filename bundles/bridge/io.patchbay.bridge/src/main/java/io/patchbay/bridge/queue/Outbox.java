@@ -1,9 +1,12 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.support.disk.Disk;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The queue of events that a mapping has yet to send. One thread adds events and another reads and
@@ -97,6 +100,40 @@ public interface Outbox extends AutoCloseable {
     default long capacity(long maxBytes) {
         return maxBytes;
     }
+
+    /** Returns the size in bytes that dropping the oldest events must maintain. */
+    default long capacityWhenDropping(long maxBytes) {
+        return capacity(maxBytes);
+    }
+
+    /**
+     * Sets the listener for freed capacity. It runs under the outbox's lock, and must not block.
+     */
+    void setCapacityListener(Runnable listener);
+
+    /** Declares the configured size limit to the disk budget, if the outbox uses a disk. */
+    default void setLimit(long bytes) {}
+
+    /** Reserves the disk space that events need, or returns {@code null}. Does not block. */
+    default Disk.@Nullable Lease tryReserve(long bytes) {
+        return () -> {};
+    }
+
+    /** Counts events for which {@link #tryReserve} has failed, and returns the reason. */
+    default String refuse(long events) {
+        return "the queue is full";
+    }
+
+    /** Frees the disk space of acknowledged events. Requires the adding thread. */
+    default void reclaimSpace() throws IOException {}
+
+    /** Returns whether the disk has stopped responding. Does not block. */
+    default boolean isStalled() {
+        return false;
+    }
+
+    /** Fails a future if the disk stalls before it completes. Does not block. */
+    default void failOnStall(CompletableFuture<?> result) {}
 
     /** Persists the acknowledged position. */
     void checkpoint() throws IOException;

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -82,7 +83,7 @@ class OutboxWriterTest {
         OutboxWriter writer = createWriter(OverflowPolicy.DROP_NEWEST);
         var replicated = new CompletableFuture<Void>();
         var written = new CountDownLatch(1);
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, () -> replicated, written::countDown)) {
             CompletableFuture<Void> published = publish(writer, 1);
             written.await();
@@ -101,7 +102,7 @@ class OutboxWriterTest {
         CompletableFuture<Void> early = publish(writer, 1);
         assertThat(early).isNotDone();
 
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             early.join();
             assertThat(worker.hasFailed()).isFalse();
@@ -113,7 +114,7 @@ class OutboxWriterTest {
     @Test
     void takesTopicFromEventDetailsForPatterns() throws Exception {
         OutboxWriter writer = createWriter(OverflowPolicy.DROP_NEWEST);
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             writer.onPublish(
                             1, Dict.of("topic", "com.example.other").with("x_y", 1L), Payload.EMPTY)
@@ -130,7 +131,7 @@ class OutboxWriterTest {
     @Test
     void rejectsNewestEventWhenFull() throws Exception {
         OutboxWriter writer = createWriter(OverflowPolicy.DROP_NEWEST);
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             long accepted = 0;
             CompletableFuture<Void> last = publish(writer, accepted);
@@ -149,7 +150,7 @@ class OutboxWriterTest {
     @Test
     void dropsOldestEventsWhenFull() throws Exception {
         OutboxWriter writer = createWriter(OverflowPolicy.DROP_OLDEST);
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             for (int i = 0; i < 100; i++) {
                 publish(writer, i).join();
@@ -173,7 +174,7 @@ class OutboxWriterTest {
                         .toList());
         assertThat(outbox.bytes()).isGreaterThan(CAPACITY_BYTES);
 
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             publish(writer, 200).join();
             assertThat(worker.hasFailed()).isFalse();
@@ -186,7 +187,7 @@ class OutboxWriterTest {
     @Test
     void appliesBackPressureWhenFull() throws Exception {
         OutboxWriter writer = createWriter(OverflowPolicy.SLOW_PUBLISHER);
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             CompletableFuture<Void> last = publish(writer, 0);
             for (int i = 1; i < 50; i++) {
@@ -211,7 +212,7 @@ class OutboxWriterTest {
     void discardsInFlightEventsOnRewindOfMemoryOutbox() throws Exception {
         OutboxWriter writer = createWriter(OverflowPolicy.DROP_OLDEST);
         try (Outbox memory = new MemoryOutbox();
-                OutboxWriter.Worker worker =
+                OutboxWorker worker =
                         writer.start(memory, limits, OutboxWriterTest::noReplication, () -> {})) {
             publish(writer, 1).join();
             publish(writer, 2).join();
@@ -227,7 +228,7 @@ class OutboxWriterTest {
     void keepsInboundEventsInOrderWhileQueueIsFull() throws Exception {
         OutboxWriter writer = createWriter(OverflowPolicy.DROP_NEWEST);
         Dict inbound = Dict.of(LoopDetector.DETAIL, "hop");
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             writer.onPublish(0, inbound, Payload.of("x".repeat(CAPACITY_BYTES)))
                     .toCompletableFuture()
@@ -254,9 +255,9 @@ class OutboxWriterTest {
         OutboxWriter writer = createWriter(policy);
         var large = new OutboxWriter.QueueLimits(1 << 30, policy, limits.policy());
         long mostOfDisk = (directory.toFile().getUsableSpace() - (1L << 30)) / 10 * 9;
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, large, OutboxWriterTest::noReplication, () -> {})) {
-            Disk.Lease full = ((DurableOutbox) outbox).tryReserve(mostOfDisk);
+            Disk.Lease full = outbox.tryReserve(mostOfDisk);
             try (full) {
                 writer.onPublish(1, Dict.EMPTY, Payload.of("x".repeat(100_000)))
                         .toCompletableFuture()
@@ -277,15 +278,26 @@ class OutboxWriterTest {
     void keepsEventsThatWereTakenOverBeyondLimit(OverflowPolicy policy) {
         OutboxWriter writer = createWriter(policy);
         var event = new QueuedEvent(TOPIC, 1, 1, Dict.EMPTY, Payload.of("x".repeat(1000)));
-        try (OutboxWriter.Worker worker =
+        try (OutboxWorker worker =
                 writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {})) {
             for (int i = 0; i < 2; i++) {
-                assertThat(worker.takeOver((DurableOutbox) outbox, Collections.nCopies(20, event)))
-                        .isCompleted();
+                assertThat(worker.takeOver(outbox, Collections.nCopies(20, event))).isCompleted();
                 publish(writer, 2);
             }
         }
 
         assertThat(outbox.size()).isGreaterThan(35);
+    }
+
+    @Test
+    void refusesTakeoverAfterStop() {
+        OutboxWriter writer = createWriter(OverflowPolicy.DROP_NEWEST);
+        var event = new QueuedEvent(TOPIC, 1, 1, Dict.EMPTY, Payload.EMPTY);
+        OutboxWorker worker =
+                writer.start(outbox, limits, OutboxWriterTest::noReplication, () -> {});
+        worker.close();
+
+        assertThat(worker.takeOver(outbox, List.of(event))).isCompletedExceptionally();
+        assertThat(outbox.size()).isZero();
     }
 }

@@ -1,0 +1,351 @@
+package io.patchbay.bridge.outbound;
+
+import io.patchbay.bridge.outbound.OutboxWriter.Batch;
+import io.patchbay.bridge.outbound.OutboxWriter.QueueLimits;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.disk.Disk;
+import io.patchbay.support.log.LogThrottle;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The only thread that adds events to an outbox. It writes the batches of an {@link OutboxWriter}
+ * and the events of other nodes, and applies the overflow policy. It has no lock of its own.
+ */
+final class OutboxWorker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxWorker.class);
+    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+
+    /**
+     * Minimum time between outbox writes. Without batching, the disk, sink and broker use more
+     * resources than all routing on the machine.
+     */
+    private static final long MIN_WRITE_INTERVAL_NANOS = 2_000_000;
+
+    /**
+     * How often waiting events are tried again without a signal. The outbox signals freed capacity,
+     * but nothing signals that events have expired or that others have freed disk space or memory.
+     */
+    private static final long RECHECK_MILLIS = 50;
+
+    private final String name;
+    private final OutboxWriter writer;
+    private final MappingStats stats;
+    private final Outbox outbox;
+    private final QueueLimits limits;
+    private final Supplier<CompletionStage<Void>> whenReplicated;
+    private final Runnable onWrite;
+    private final Thread thread;
+    private final Semaphore signals = new Semaphore(0);
+    private final Queue<Runnable> takeovers = new ConcurrentLinkedQueue<>();
+    private volatile boolean isStopping;
+    private volatile boolean hasEnded;
+    private volatile boolean hasFailed;
+    private long nextWriteNanos = System.nanoTime();
+
+    OutboxWorker(
+            String name,
+            OutboxWriter writer,
+            MappingStats stats,
+            Outbox outbox,
+            QueueLimits limits,
+            Supplier<CompletionStage<Void>> whenReplicated,
+            Runnable onWrite) {
+        this.name = name;
+        this.writer = writer;
+        this.stats = stats;
+        this.outbox = outbox;
+        this.limits = limits;
+        this.whenReplicated = whenReplicated;
+        this.onWrite = onWrite;
+        this.thread = Thread.ofPlatform().name("bridge-in-" + name).daemon().unstarted(this::run);
+    }
+
+    void start() {
+        outbox.setLimit(limits.maxBytes());
+        outbox.setCapacityListener(this::onCapacityFreed);
+        thread.start();
+    }
+
+    private void onCapacityFreed() {
+        if (writer.unwrittenEvents() > 0) {
+            wake();
+        }
+    }
+
+    /** Ends the current or next wait of the thread. Does not block. */
+    void wake() {
+        signals.release();
+    }
+
+    Outbox outbox() {
+        return outbox;
+    }
+
+    boolean slowsPublishers() {
+        return limits.overflowPolicy() == OverflowPolicy.SLOW_PUBLISHER;
+    }
+
+    /** Returns whether a write has failed, which stops this worker. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /**
+     * Writes the events of another node regardless of the size limit, ahead of any batch that waits
+     * for capacity. Blocks until they are written, so that the caller's next size check includes
+     * them.
+     *
+     * @return a stage that completes when the events are replicated
+     */
+    CompletionStage<Void> takeOver(Outbox queue, List<QueuedEvent> events) {
+        var written =
+                CompletableFuture.supplyAsync(() -> writeTakeover(queue, events), takeovers::add);
+        wake();
+        if (hasEnded) {
+            runTakeovers(); // refuses them
+        }
+        return written.join();
+    }
+
+    private void runTakeovers() {
+        for (Runnable next = takeovers.poll(); next != null; next = takeovers.poll()) {
+            next.run();
+        }
+    }
+
+    private CompletionStage<Void> writeTakeover(Outbox queue, List<QueuedEvent> events) {
+        if (queue != outbox || hasFailed || hasEnded || shouldStop()) {
+            return CompletableFuture.failedStage(new IOException("the queue is not open"));
+        }
+        Disk.Lease space =
+                outbox.tryReserve(events.stream().mapToLong(QueuedEvent::memoryBytes).sum());
+        if (space == null) {
+            return CompletableFuture.failedStage(new IOException(outbox.refuse(events.size())));
+        }
+        try {
+            CompletionStage<Void> replicated = append(events, space);
+            stats.received.add(events.size());
+            return replicated;
+        } catch (IOException | RuntimeException e) {
+            hasFailed = true;
+            stats.recordError("failed to write to the queue: " + e);
+            return CompletableFuture.failedStage(e);
+        } finally {
+            onWrite.run();
+        }
+    }
+
+    private CompletionStage<Void> append(List<QueuedEvent> events, Disk.Lease space)
+            throws IOException {
+        try (space) {
+            outbox.add(events);
+            return whenReplicated.get();
+        }
+    }
+
+    private void run() {
+        try {
+            boolean isLast = false;
+            while (!isLast && !hasFailed) {
+                if (!shouldStop() && (!writer.hasNewWork() || writer.mustHold())) {
+                    awaitSignal();
+                } else {
+                    consumeSignals();
+                }
+                isLast = shouldStop();
+                if (!hasFailed && writer.hasWork() && !writer.mustHold()) {
+                    writeBatches();
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Mapping {}: outbox writer interrupted", name, e);
+        } finally {
+            hasEnded = true;
+            runTakeovers(); // refuses them
+        }
+    }
+
+    /** Waits for a change, and serves the takeovers that have arrived. May return spuriously. */
+    private void awaitSignal() throws InterruptedException {
+        long timeoutMillis = writer.hasWork() ? RECHECK_MILLIS : Long.MAX_VALUE;
+        if (signals.tryAcquire(timeoutMillis, TimeUnit.MILLISECONDS)) {
+            consumeSignals();
+        }
+    }
+
+    private void consumeSignals() {
+        signals.drainPermits(); // first, so that a later takeover keeps its signal
+        runTakeovers();
+    }
+
+    private void writeBatches() throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(nextWriteNanos - System.nanoTime());
+        nextWriteNanos = System.nanoTime() + MIN_WRITE_INTERVAL_NANOS;
+        Batch pending = writer.takePendingBatch();
+        if (!pending.events.isEmpty()) {
+            write(pending, false);
+        }
+        if (hasFailed) {
+            return;
+        }
+        Batch inbound = writer.holdInboundBatch();
+        if (!inbound.events.isEmpty() && writer.currentError().isEmpty()) {
+            write(inbound, true);
+        }
+        freeSpaceIfRequested();
+    }
+
+    /**
+     * Writes a batch. If that is not possible, an inbound batch is kept and any other is rejected.
+     */
+    private void write(Batch batch, boolean isInbound) throws InterruptedException {
+        try {
+            boolean hasCapacity = ensureCapacity(batch);
+            Disk.Lease space = hasCapacity ? reserveSpace(batch) : null;
+            if (space != null) {
+                CompletionStage<Void> replicated = append(batch.events, space);
+                writer.release(batch);
+                writer.setWriteError("");
+                replicated.whenComplete((done, failure) -> batch.complete(failure));
+            } else if (!isInbound) {
+                String reason =
+                        hasCapacity ? outbox.refuse(batch.events.size()) : "the queue is full";
+                writer.reject(batch, new IOException(reason));
+            }
+        } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
+            onWriteFailed(batch, isInbound, e);
+        }
+        onWrite.run();
+    }
+
+    private void onWriteFailed(Batch batch, boolean isInbound, Throwable e) {
+        hasFailed = true;
+        String error = "failed to write to the queue: " + e;
+        writer.setWriteError(error);
+        stats.recordError(error);
+        boolean isKept = isInbound && e instanceof IOException;
+        if (LOG_THROTTLE.tryAcquire(name, System.nanoTime())) {
+            LOG.error(
+                    "Failed to write {} events to the queue of mapping {}; {} them and reopening the queue",
+                    batch.events.size(),
+                    name,
+                    isKept ? "keeping" : "rejecting",
+                    e);
+        }
+        if (!isKept) {
+            writer.reject(batch, new IOException(error, e));
+        }
+    }
+
+    /** Applies the overflow policy, and returns whether the batch may be added. */
+    private boolean ensureCapacity(Batch batch) throws IOException, InterruptedException {
+        long maxBytes =
+                limits.overflowPolicy() == OverflowPolicy.DROP_OLDEST
+                        ? outbox.capacityWhenDropping(limits.maxBytes())
+                        : outbox.capacity(limits.maxBytes());
+        while (outbox.bytes() + batch.bytes > maxBytes && outbox.size() > 0) {
+            if (dropOldestIfExpired()) {
+                continue;
+            }
+            switch (limits.overflowPolicy()) {
+                case DROP_NEWEST -> {
+                    return false;
+                }
+                case DROP_OLDEST -> {
+                    long bytesBefore = outbox.bytes();
+                    int dropped = outbox.dropOldest(bytesBefore + batch.bytes - maxBytes);
+                    stats.droppedFull.add(dropped);
+                    if (outbox.bytes() >= bytesBefore) {
+                        return false;
+                    }
+                }
+                case SLOW_PUBLISHER -> {
+                    if (shouldStop()) {
+                        return false;
+                    }
+                    awaitSignal();
+                    maxBytes = outbox.capacity(limits.maxBytes());
+                }
+            }
+        }
+        return true;
+    }
+
+    private boolean dropOldestIfExpired() throws IOException {
+        boolean isExpired =
+                outbox.size() > 0 && limits.policy().isExpired(outbox.oldestTimestamp());
+        int dropped = isExpired ? outbox.dropOldest(1) : 0;
+        stats.droppedExpired.add(dropped);
+        return dropped > 0;
+    }
+
+    /**
+     * Reserves disk space. Even {@code drop_oldest} drops nothing for it, because another program
+     * that fills the disk would then empty the queue.
+     */
+    private Disk.@Nullable Lease reserveSpace(Batch batch)
+            throws IOException, InterruptedException {
+        Disk.Lease space = outbox.tryReserve(batch.bytes);
+        while (space == null) {
+            freeSpace();
+            space = outbox.tryReserve(batch.bytes);
+            if (space != null || !slowsPublishers() || shouldStop()) {
+                break;
+            }
+            awaitSignal();
+        }
+        return space;
+    }
+
+    private void freeSpace() throws IOException {
+        boolean hasDropped = true;
+        while (hasDropped) {
+            hasDropped = dropOldestIfExpired();
+        }
+        outbox.reclaimSpace();
+    }
+
+    private void freeSpaceIfRequested() {
+        try {
+            if (writer.takeSpaceRequest()) {
+                freeSpace();
+            }
+        } catch (IOException e) {
+            hasFailed = true;
+            stats.recordError("failed to free space in the queue: " + e);
+            onWrite.run();
+        }
+    }
+
+    private boolean shouldStop() {
+        return isStopping || writer.isClosed();
+    }
+
+    /** Stops the worker and blocks until it has written or rejected its last batch. */
+    @Override
+    public void close() {
+        isStopping = true;
+        wake();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
