@@ -226,6 +226,7 @@ final class OutboxWorker implements AutoCloseable {
             } else if (!isInbound) {
                 String reason =
                         hasCapacity ? outbox.refuse(batch.events.size()) : "the queue is full";
+                writer.onOverflow("refusing events: " + reason);
                 writer.reject(batch, new IOException(reason));
             }
         } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
@@ -271,6 +272,9 @@ final class OutboxWorker implements AutoCloseable {
                     long bytesBefore = outbox.bytes();
                     int dropped = outbox.dropOldest(bytesBefore + batch.bytes - maxBytes);
                     stats.droppedFull.add(dropped);
+                    if (dropped > 0) {
+                        writer.onOverflow("dropping the oldest events: the queue is full");
+                    }
                     if (outbox.bytes() >= bytesBefore) {
                         return false;
                     }

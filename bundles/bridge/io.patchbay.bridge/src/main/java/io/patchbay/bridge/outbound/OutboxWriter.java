@@ -45,6 +45,8 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     /** How long a failed write is reported, and how long waiting events are not written again. */
     private static final long WRITE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long OVERFLOW_REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final String name;
     private final String topic;
     private final MappingStats stats;
@@ -58,6 +60,8 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     private volatile long unwrittenEvents;
     private volatile String writeError = "";
     private volatile long writeErrorNanos;
+    private volatile String overflowError = "";
+    private volatile long overflowNanos;
     private volatile BooleanSupplier mustHold = () -> false;
     private boolean isClosed;
 
@@ -134,7 +138,9 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         if (space == null) {
             needsSpace = true;
             wakeWorker();
-            throw new WampException(WampError.UNAVAILABLE, Payload.of(outbox.refuse(1)));
+            String reason = outbox.refuse(1);
+            onOverflow("refusing events: " + reason);
+            throw new WampException(WampError.UNAVAILABLE, Payload.of(reason));
         }
         space.close();
     }
@@ -154,6 +160,9 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         Batch batch = isInbound ? inboundBatch : pendingBatch;
         stats.received.increment();
         if (isClosed || batch.bytes > MAX_PENDING_BYTES) {
+            if (!isClosed) {
+                onOverflow("refusing events: too many are waiting to be written to the queue");
+            }
             stats.droppedFull.increment();
             return CompletableFuture.failedFuture(
                     new IOException("the bridge is overloaded or has stopped"));
@@ -179,6 +188,19 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     /** Returns the cause of a recently failed write, or an empty string if there is none. */
     String currentError() {
         return System.nanoTime() - writeErrorNanos < WRITE_RETRY_NANOS ? writeError : "";
+    }
+
+    /**
+     * Returns why events were refused or dropped for lack of space in the last five seconds, or an
+     * empty string. Unlike {@link #currentError}, this does not delay inbound events.
+     */
+    String overflowError() {
+        return System.nanoTime() - overflowNanos < OVERFLOW_REPORT_NANOS ? overflowError : "";
+    }
+
+    void onOverflow(String error) {
+        overflowError = error;
+        overflowNanos = System.nanoTime();
     }
 
     /** Records the cause of a failed write, or an empty string after a successful one. */

@@ -139,6 +139,8 @@ class OutboxWriterTest {
                 last = publish(writer, ++accepted);
             }
 
+            assertThat(writer.overflowError()).isEqualTo("refusing events: the queue is full");
+            assertThat(writer.currentError()).isEmpty();
             assertThat(accepted).isBetween(5L, 10L);
             assertThatThrownBy(last::join).hasMessageContaining("the queue is full");
             assertThat(stats.droppedFull.sum()).isEqualTo(1);
@@ -158,6 +160,7 @@ class OutboxWriterTest {
             assertThat(worker.hasFailed()).isFalse();
         }
 
+        assertThat(writer.overflowError()).startsWith("dropping the oldest events");
         assertThat(outbox.bytes()).isLessThan(CAPACITY_BYTES + 2000);
         assertThat(stats.droppedFull.sum()).isEqualTo(100 - outbox.size());
         assertThat(outbox.next().event().publication()).isEqualTo(100 - outbox.size());
@@ -182,6 +185,7 @@ class OutboxWriterTest {
 
         assertThat(stats.droppedExpired.sum()).isPositive().isEqualTo(201 - outbox.size());
         assertThat(stats.droppedFull.sum()).isZero();
+        assertThat(writer.overflowError()).isEmpty();
     }
 
     @Test
@@ -206,6 +210,7 @@ class OutboxWriterTest {
         }
 
         assertThat(stats.droppedFull.sum()).isZero();
+        assertThat(writer.overflowError()).isEmpty();
     }
 
     @Test
@@ -264,6 +269,7 @@ class OutboxWriterTest {
                         .join();
                 assertThatThrownBy(() -> writer.admit(Dict.EMPTY, Payload.EMPTY))
                         .isInstanceOf(WampException.class);
+                assertThat(writer.overflowError()).contains("disk limit");
                 assertThatThrownBy(publish(writer, 2)::join).hasMessageContaining("disk limit");
             }
             publish(writer, 3).join();
