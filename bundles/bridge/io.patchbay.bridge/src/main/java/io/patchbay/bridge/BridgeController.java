@@ -204,7 +204,7 @@ final class BridgeController {
         incarnation = current.lastRestoreId().map(id -> current.incarnation() + id).orElse("");
         // A restore changes the incarnation first. Its records have been applied by the next run.
         if (incarnation.equals(previous) && !incarnation.isEmpty()) {
-            bridges.releaseUnusedState(specs.mappingRepository().quarantine().names(), incarnation);
+            bridges.releaseUnusedState(specs.mappingErrors().keySet(), incarnation);
         }
     }
 
@@ -230,7 +230,8 @@ final class BridgeController {
             specs.load(current);
             bridges.context().data().catalog().syncPurges(current);
         }
-        bridges.apply(specs.links(), specs.mappings());
+        bridges.setLoadErrors(specs.mappingErrors());
+        bridges.apply(specs.links(), specs.mappingsToRun());
         if (current != null && !isAttached && configuration.isLoaded()) {
             bridges.markAttached();
             isAttached = true;
@@ -282,14 +283,13 @@ final class BridgeController {
     }
 
     /**
-     * Ignores mappings whose link is quarantined. Waiting does not repair that link, and all nodes
+     * Ignores mappings that are quarantined, or whose link is. Waiting does not repair that record, and all nodes
      * share it, so none would be ready for the operator to replace it.
      */
     private Optional<String> requiredMappingError() {
-        var quarantinedLinks = specs.linkRepository().quarantine().names();
         return bridges.mappings().stream()
                 .filter(mapping -> mapping.spec().isRequiredForReadiness())
-                .filter(mapping -> !quarantinedLinks.contains(mapping.spec().link()))
+                .filter(mapping -> mapping.spec().loadError().isEmpty())
                 .filter(mapping -> !mapping.currentError().isEmpty())
                 .map(mapping -> "mapping " + mapping.spec().name() + ": " + mapping.currentError())
                 .findFirst();

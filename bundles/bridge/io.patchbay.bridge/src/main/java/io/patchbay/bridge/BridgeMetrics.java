@@ -29,6 +29,13 @@ final class BridgeMetrics {
                     "Time from the publication of an event (resolution 1 ms), or the"
                             + " arrival of a record, until the destination accepted it");
         }
+        for (String name : bridges.unstartedStatuses().keySet()) {
+            collectHealth(false, new ScopedSink(target, PREFIX, "mapping", name));
+        }
+    }
+
+    private static void collectHealth(boolean isUp, Sink sink) {
+        sink.gauge("mapping_up",  "Whether the mapping is healthy", isUp ? 1 : 0);
     }
 
     private static void collectCounters(RunningMapping mapping, Sink sink) {
@@ -100,7 +107,7 @@ final class BridgeMetrics {
                 mapping.lag());
         sink.gauge("oldest_event_age_seconds", "Age of the oldest queued event, in seconds", age);
         sink.gauge("dead_letters", "Number of entries in the dead-letter queue", deadLetters);
-        sink.gauge("mapping_up", "Whether the mapping is healthy", isUp ? 1 : 0);
+        collectHealth(isUp, sink);
 
         var replication = mapping.context.replicator().status(mapping.dataId);
         sink.gauge(

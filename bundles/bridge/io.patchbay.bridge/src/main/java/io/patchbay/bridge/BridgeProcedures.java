@@ -458,13 +458,19 @@ final class BridgeProcedures {
     }
 
     private Object status(ManagementCall call) {
-        return call.has(NAME)
-                ? runningMapping(call).status()
-                : bridges.mappings().stream().map(RunningMapping::status).toList();
+        if (!call.has(NAME)) {
+            return bridges.statuses();
+        }
+        Map<String, Object> unstarted = bridges.unstartedStatuses().get(call.stringArg(NAME));
+        return unstarted != null ? unstarted : runningMapping(call).status();
     }
 
     private RunningMapping runningMapping(ManagementCall call) {
         String name = call.stringArg(NAME);
+        Map<String, Object> unstarted = bridges.unstartedStatuses().get(name);
+        if (unstarted != null) {
+            throw ManagementError.exception(WampError.UNAVAILABLE, "mapping " + name + ": " + unstarted.get(ERROR));
+        }
         return bridges.mapping(name).orElseThrow(() -> mappings.notFound(name));
     }
 

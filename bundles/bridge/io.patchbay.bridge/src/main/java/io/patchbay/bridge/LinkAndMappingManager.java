@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import io.patchbay.bridge.spec.SpecNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -98,7 +99,8 @@ final class LinkAndMappingManager implements AutoCloseable {
     private final SourceReleaser releaser;
 
     private Collection<LinkSpec> appliedLinks = List.of();
-    private Collection<MappingSpec> appliedMappings = List.of();
+    private volatile Collection<MappingSpec> appliedMappings = List.of();
+    private Map<String, String> loadErrors = Map.of();
 
     /** When to retry the mappings that failed to start, or {@code null} if there are none. */
     private volatile @Nullable Long retryStartNanos;
@@ -266,6 +268,13 @@ final class LinkAndMappingManager implements AutoCloseable {
                 });
     }
 
+    /**
+     * Sets the mappings that exist but cannot be loaded, with the reasons, for the next {@link #apply}. They keep their data even if no specification is applied for them.
+     */
+    synchronized void setLoadErrors(Map<String, String> errors) {
+        loadErrors = errors;
+    }
+
     /** Starts, updates and stops links and mappings to match the given specifications. */
     void apply(Collection<LinkSpec> linkSpecs, Collection<MappingSpec> mappingSpecs) {
         apply(linkSpecs, mappingSpecs, Set.of());
@@ -288,6 +297,9 @@ final class LinkAndMappingManager implements AutoCloseable {
         appliedMappings.forEach(spec -> used.add(context.data().idOf(spec)));
         mappings.values().forEach(mapping -> used.add(mapping.dataId));
         releaser.releases().forEach(release -> used.add(release.dataId));
+        context.data().catalog().ids(false).stream()
+                .filter(id -> startErrors.containsKey(SpecNames.mappingOf(id)))
+                .forEach(used::add);
         context.data().sweep(used);
     }
 
@@ -380,7 +392,12 @@ final class LinkAndMappingManager implements AutoCloseable {
             List<RunningMapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
         rejecting.forEach(MappingSubscription::close);
         rejecting.clear();
-        startErrors.clear();
+        startErrors.keySet().removeIf(name -> !mappingSpecs.containsKey(name) && !loadErrors.containsKey(name));
+        loadErrors.forEach((name, error) -> {
+            if (!mappingSpecs.containsKey(name)) {
+                startErrors.put(name, error + "; its topic is unknown, so no events are queued");
+            }
+        });
         obsolete.forEach(RunningMapping::beforeStop);
         for (RunningMapping mapping : obsolete) {
             formerQueueErrors.remove(mapping.spec().name());
@@ -419,7 +436,7 @@ final class LinkAndMappingManager implements AutoCloseable {
             MappingSpec spec = mappingSpecs.get(source.spec().name());
             if (spec == null || obsolete.contains(source)) {
                 source.beforeStop();
-            } else if (spec.isPaused()) {
+            } else if (!spec.isActive()) {
                 source.updatePaused(spec);
                 source.closePublishers();
             }
@@ -476,7 +493,7 @@ final class LinkAndMappingManager implements AutoCloseable {
     private void applyMapping(MappingSpec spec, @Nullable PendingMapping pending) {
         if (pending == null) {
             mapping(spec.name())
-                    .filter(running -> !running.spec().json().equals(spec.json()))
+                    .filter(running -> !running.spec().json().equals(spec.json()) || !running.spec().loadError().equals(spec.loadError()))
                     .ifPresent(running -> running.updatePaused(spec));
             return;
         }
@@ -493,6 +510,7 @@ final class LinkAndMappingManager implements AutoCloseable {
                 started.beforeStop(); // a concurrent stopSources() may have missed it
             }
             started.start();
+            startErrors.remove(spec.name());
             if (subscription == null || !spec.delivery().isAtLeastOnce()) {
                 checkFormerQueue(started);
             }
@@ -576,6 +594,26 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     Collection<RunningMapping> mappings() {
         return mappings.values();
+    }
+
+    /** Returns the statuses of the mappings that exist but could not be started, by name. */
+    Map<String, Map<String, Object>> unstartedStatuses() {
+        var statuses = new TreeMap<String, Map<String, Object>>();
+        startErrors.forEach((name, error) -> statuses.put(name, unstartedStatus(name, error)));
+        statuses.keySet().removeIf(mappings::containsKey);
+        return statuses;
+    }
+
+    private Map<String, Object> unstartedStatus(String name, String error) {
+        String link = appliedMappings.stream().filter(spec -> spec.name().equals(name)).map(MappingSpec::link).findAny().orElse("");
+        return Map.of("name", name, "bridge", link, "state", "failing", "error", error);
+    }
+
+    /** Returns the statuses of all mappings that exist, sorted by name. */
+    List<Map<String, Object>> statuses() {
+        var statuses = new TreeMap<>(unstartedStatuses());
+        mappings.forEach((name, mapping) -> statuses.put(name, mapping.status()));
+        return List.copyOf(statuses.values());
     }
 
     Optional<RunningMapping> mapping(String name) {

@@ -34,21 +34,24 @@ final class MappingStatePublisher {
             return;
         }
         for (RunningMapping mapping : bridges.mappings()) {
-            String name = mapping.spec().name();
-            String state = mapping.state();
-            String previous = publishedStates.put(name, state);
-            if (previous == null) {
-                publish(events, ADDED, name, Map.of("state", state));
-            } else if (!previous.equals(state)) {
-                String error = mapping.currentError();
-                publish(events, CHANGED, name, Map.of("state", state, "error", error));
-            }
+            publishState(events, mapping.spec().name(), mapping.state(), mapping.currentError());
         }
+        Map<String, Map<String, Object>> unstarted = bridges.unstartedStatuses();
+        unstarted.forEach((name, status) -> publishState(events, name, "failing", String.valueOf(status.get("error"))));
         for (String name : Set.copyOf(publishedStates.keySet())) {
-            if (bridges.mapping(name).isEmpty()) {
+            if (bridges.mapping(name).isEmpty() && !unstarted.containsKey(name)) {
                 publishedStates.remove(name);
                 publish(events, REMOVED, name, Map.of());
             }
+        }
+    }
+
+    private void publishState(ManagementEvents events, String name, String state, String error) {
+        String previous = publishedStates.put(name, state);
+        if (previous == null) {
+            publish(events, ADDED, name, Map.of("state", state));
+        } else if (!previous.equals(state)) {
+            publish(events, CHANGED, name, Map.of("state", state, "error", error));
         }
     }
 

@@ -8,6 +8,7 @@ import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.spi.store.WriteOrigin;
 
+import io.patchbay.spi.store.CorruptRecordException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,7 +60,13 @@ public final class MemoryStore implements LocalStore {
 
     private MemoryRecordMap records(String name) {
         return maps.computeIfAbsent(
-                name, key -> new MemoryRecordMap(key, new ConcurrentSkipListMap<>()));
+                name, key -> new MemoryRecordMap(key, new ConcurrentSkipListMap<>(), ConcurrentHashMap.newKeySet()));
+    }
+
+    /** Simulates a checksum mismatch of a record, until it is written again. */
+    public synchronized void corrupt(String map, String key) {
+        records(map).corruptKeys.add(key);
+        records(map).contents.remove(key);
     }
 
     /** Simulates a start after a loss of commits. */
@@ -153,6 +160,7 @@ public final class MemoryStore implements LocalStore {
                     value == null
                             ? contents.remove(change.key())
                             : contents.put(change.key(), value);
+            records(change.map()).corruptKeys.remove(change.key());
             observers.forEach(observer -> observer.changed(change, previous));
         }
         commits++;
@@ -223,10 +231,13 @@ public final class MemoryStore implements LocalStore {
         return new BackupSummary(file, Instant.EPOCH, incarnation(), records, 0);
     }
 
-    private record MemoryRecordMap(String name, NavigableMap<String, byte[]> contents)
+    private record MemoryRecordMap(String name, NavigableMap<String, byte[]> contents, Set<String> corruptKeys)
             implements RecordMap {
         @Override
         public Optional<byte[]> get(String key) {
+            if (corruptKeys.contains(key)) {
+                throw new CorruptRecordException(name, key);
+            }
             return Optional.ofNullable(contents.get(key)).map(byte[]::clone);
         }
 
@@ -252,7 +263,7 @@ public final class MemoryStore implements LocalStore {
 
         @Override
         public Set<String> corruptKeys() {
-            return Set.of();
+            return Set.copyOf(corruptKeys);
         }
     }
 }

@@ -19,6 +19,7 @@ import io.patchbay.support.spec.SpecRepository;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ public final class BridgeSpecRepository {
     private static final String PAUSED = "bridge.paused";
 
     private static final String ORIGIN = "bridge.origin";
+    private static final String OUTLINES = "outlines";
     private static final Logger LOG = LoggerFactory.getLogger(BridgeSpecRepository.class);
 
     private final Path cacheFile;
@@ -62,6 +64,7 @@ public final class BridgeSpecRepository {
     private final DeclarationFile bridgeFile =
             new DeclarationFile("bridges", List.of(links, mappings));
     private final List<DeclarationFile> files = List.of(settingsFile, bridgeFile);
+    private final MappingOutlines outlines = new MappingOutlines();
 
     private volatile String origin = Long.toHexString(ThreadLocalRandom.current().nextLong());
 
@@ -79,6 +82,7 @@ public final class BridgeSpecRepository {
                 origin = cache.getString(ORIGIN);
                 repositories.forEach((map, specs) -> specs.load(cache.get(map).asMap()));
                 files.forEach(file -> file.restore(cache.get(file.kind()).asMap()));
+                outlines.restore(cache.get(OUTLINES).asMap());
             }
         } catch (IOException | InvalidJsonException | RuntimeException e) {
             LOG.warn(
@@ -157,6 +161,9 @@ public final class BridgeSpecRepository {
         }
         links.setDeclarations(submitted, declared);
         mappings.setDeclarations(submitted, declared);
+        synchronized (this) {
+            outlines.update(mappings);
+        }
     }
 
     /** Drops the pending plans and stops reporting problems. */
@@ -179,6 +186,8 @@ public final class BridgeSpecRepository {
             }
             anticipateDeclarations();
             files.forEach(file -> cache.put(file.kind(), file.submitted()));
+            outlines.retainDeclared(mappings);
+            cache.put(OUTLINES, outlines.toJson());
             writeCache(cache);
         }
         if (storedOrigin.isEmpty()) {
@@ -228,9 +237,30 @@ public final class BridgeSpecRepository {
         return mappings.all().values().stream().map(this::applyPauseOverride).toList();
     }
 
+    /**
+     * Returns the mappings that this node must run. These include the outlines of those that it cannot load, because it would otherwise acknowledge their events without queuing them.
+     */
+    public synchronized Collection<MappingSpec> mappingsToRun() {
+        var specs = new ArrayList<MappingSpec>();
+        Map<String, String> linkErrors = links.errors();
+        for (MappingSpec spec : mappings()) {
+            String error = linkErrors.get(spec.link());
+            specs.add(error == null ? spec : spec.withLoadError("link " + spec.link() + " is quarantined: " + error));
+        }
+        mappingErrors().forEach((name, error) -> outlines.find(name).ifPresent(it -> specs.add(it.withLoadError(error))));
+        return specs;
+    }
+
+    /** Returns why mappings cannot be loaded, by name. */
+    public Map<String, String> mappingErrors() {
+        var errors = new HashMap<>(mappings.errors());
+        errors.replaceAll((name, error) -> "the mapping is quarantined: " + error);
+        return errors;
+    }
+
     /** Returns the realm of a mapping, or an empty string if the mapping is unknown. */
     public String realmOf(String mapping) {
-        return mappings().stream()
+        return mappingsToRun().stream()
                 .filter(spec -> spec.name().equals(mapping))
                 .map(spec -> spec.dataOwner(DataOwner.Kind.QUEUE).realm())
                 .findFirst()

@@ -53,7 +53,7 @@ public final class MappingUpdateCheck {
     }
 
     private boolean isStopped() {
-        return mapping.isClosed() || mapping.spec().isPaused();
+        return mapping.isClosed() || !mapping.spec().isActive();
     }
 
     private boolean hasDelivered() {

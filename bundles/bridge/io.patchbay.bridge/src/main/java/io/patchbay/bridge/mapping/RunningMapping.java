@@ -120,7 +120,7 @@ public abstract class RunningMapping implements AutoCloseable {
         return context.directory().resolve(dataId);
     }
 
-    /** Applies a specification that differs only in its paused flag. */
+    /** Applies a specification that differs only in its paused flag or load error. */
     public final void updatePaused(MappingSpec updated) {
         spec = updated;
         wake();
@@ -161,12 +161,12 @@ public abstract class RunningMapping implements AutoCloseable {
         int attempts = 0;
         while (!shouldStop()) {
             isWoken = false;
-            if (spec.isPaused()) {
+            if (!spec.isActive()) {
                 link.awaitSignal(1_000_000_000);
                 continue;
             }
             SupervisedConnection connection =
-                    link.acquire(this::wake, () -> shouldStop() || spec.isPaused());
+                    link.acquire(this::wake, () -> shouldStop() || !spec.isActive());
             if (connection == null) {
                 continue;
             }
@@ -209,9 +209,9 @@ public abstract class RunningMapping implements AutoCloseable {
         return isClosed;
     }
 
-    /** Returns whether the link is open and the mapping is neither stopping nor paused. */
+    /** Returns whether the link is open and the mapping is active and not stopping. */
     protected final boolean canUseLink() {
-        return link.isOpen() && !shouldStop() && !spec.isPaused();
+        return link.isOpen() && !shouldStop() && spec.isActive();
     }
 
     /** Clears the thread's interrupt flag, which would make the cleanup fail. */
@@ -287,6 +287,9 @@ public abstract class RunningMapping implements AutoCloseable {
 
     /** Returns the current error, or an empty string if the mapping is healthy. */
     public final String currentError() {
+        if (!spec.loadError().isEmpty()) {
+            return spec.loadError();
+        }
         if (!currentError.isEmpty()) {
             return currentError;
         }

@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param action the templates that convert an event or record
  * @param json the original specification
  * @param unknownKeys the policy for unknown connector options
+ * @param loadError why this node cannot load the mapping or its link, or an empty string
  */
 public record MappingSpec(
         String name,
@@ -48,7 +49,7 @@ public record MappingSpec(
         boolean isPaused,
         boolean isRequiredForReadiness,
         Map<String, Object> json,
-        UnknownKeyPolicy unknownKeys) {
+        UnknownKeyPolicy unknownKeys, String loadError) {
     private static final RecordBinder<Document> BINDER = new RecordBinder<>(Document.class);
     private static final String PAUSED = "paused";
 
@@ -162,7 +163,7 @@ public record MappingSpec(
                 mapping.paused,
                 mapping.ready,
                 Collections.unmodifiableMap(source.asMap()),
-                unknownKeys);
+                unknownKeys, "");
     }
 
     /** Applies only to new specifications, so that stored ones still load. */
@@ -204,6 +205,20 @@ public record MappingSpec(
     public MappingSpec withPaused(boolean paused) {
         var changed = new LinkedHashMap<>(json);
         changed.put(PAUSED, paused);
+        return copy(paused, changed, loadError);
+    }
+
+    /** Returns a copy that keeps its data and queues events, but does not use its link. */
+    public MappingSpec withLoadError(String error) {
+        return copy(isPaused, json, error);
+    }
+
+    /** Returns whether the mapping may use its link. */
+    public boolean isActive() {
+        return !isPaused && loadError.isEmpty();
+    }
+
+    private MappingSpec copy(boolean paused, Map<String, Object> changed, String error) {
         return new MappingSpec(
                 name,
                 link,
@@ -218,7 +233,7 @@ public record MappingSpec(
                 paused,
                 isRequiredForReadiness,
                 Collections.unmodifiableMap(changed),
-                unknownKeys);
+                unknownKeys, error);
     }
 
     /**

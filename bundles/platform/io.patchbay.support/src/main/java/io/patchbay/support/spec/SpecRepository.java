@@ -57,6 +57,9 @@ public final class SpecRepository<T> {
     private Map<String, Object> declared = Map.of();
     private Map<String, String> invalid = Map.of();
 
+    /** The errors of the records that are corrupt or not JSON, and so have no document. */
+    private Map<String, String> unreadable = Map.of();
+
     /**
      * Creates an empty repository.
      *
@@ -179,6 +182,7 @@ public final class SpecRepository<T> {
                             }
                         });
         load(json);
+        unreadable = new HashMap<>(errors);
         errors.putAll(invalid);
         quarantine.replaceAll(errors);
     }
@@ -218,6 +222,16 @@ public final class SpecRepository<T> {
     /** Returns the stored specifications that the last {@link #refresh} could not load. */
     public Quarantine quarantine() {
         return quarantine;
+    }
+
+    /**
+     * Returns, by name, why each specification that exists is missing from {@link #all}. Unlike the {@link #quarantine}, this also reflects a {@link #load} and the edits of files.
+     */
+    public synchronized Map<String, String> errors() {
+        var errors = new TreeMap<>(unreadable);
+        errors.putAll(invalid);
+        errors.keySet().removeAll(stored.keySet());
+        return errors;
     }
 
     /** Returns the JSON documents by name, including invalid ones. */
@@ -320,9 +334,10 @@ public final class SpecRepository<T> {
                 .toList();
     }
 
-    /** Creates the error for an unknown name. */
+    /** Creates the error for a name that is unknown or cannot be loaded. */
     public WampException notFound(String name) {
-        return error(ManagementError.NOT_FOUND, name, "does not exist");
+        String problem = errors().containsKey(name) ? "is quarantined on this node" : "does not exist";
+        return error(ManagementError.NOT_FOUND, name, problem);
     }
 
     private WampException error(Uri uri, String name, String problem) {
