@@ -140,6 +140,7 @@ final class StorageFaults {
         faults.add(new Fault("disks-replaced", true, node -> replaceAllDisks()));
         faults.add(new Fault("edit-rule", true, node -> editRule()));
         faults.add(new Fault("edit-mapping", true, node -> editMapping()));
+        faults.add(new Fault("edit-rollout", true, this::rollOutSecret));
         // Last, because its damage remains.
         faults.add(new Fault("all-copies", true, node -> damageAllCopies()));
         return faults;
@@ -296,6 +297,25 @@ final class StorageFaults {
         ledger.tolerate(
                 Tolerance.ANY_LOSS,
                 write -> write.kind() == Kind.QUEUE && !earlier.contains(write));
+    }
+
+    /** Adds a secret to the mapping on one node at a time. The others cannot load it meanwhile. */
+    private void rollOutSecret(int first) throws IOException {
+        String file = "bridges.json";
+        String original = Files.readString(cluster.router(first).etc(file));
+        String edited = original.replace("\"value\":", "\"headers\": {\"authorization\": \"Bearer abc\"}, \"value\":");
+        var waiting = new HashSet<>(nodes);
+        for (int i = 0; i < nodes.size(); i++) {
+            int next = (first + i) % nodes.size();
+            cluster.router(next).withConfig(file, edited);
+            waiting.remove(next);
+            awaitAllNodes("the edit of n" + next, node -> hasQuarantinedRecord(node) == waiting.contains(node));
+            awaitWrites(NO_NODE);
+        }
+    }
+
+    private boolean hasQuarantinedRecord(int node) throws IOException {
+        return get(node, "/problems").contains("record_quarantined");
     }
 
     private boolean hasMapping(int node) throws IOException {
