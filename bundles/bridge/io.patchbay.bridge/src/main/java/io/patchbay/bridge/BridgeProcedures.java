@@ -97,7 +97,7 @@ final class BridgeProcedures {
                     .required(STRING, NAME, "bridge", "state")
                     .optional(STRING, ERROR, "last_error")
                     .optional(INTEGER, "received", "recovered", "returned", "delivered", "retried")
-                    .optional(INTEGER, "failed", "filtered", "looped")
+                    .optional(INTEGER, "failed", "filtered", "looped", "lost_by_subscribers")
                     .optional(INTEGER, "dead_letters", "queued", "queued_bytes", "oldest_ms")
                     .optional(INTEGER, "failover_events", "last_error_time")
                     .optional(

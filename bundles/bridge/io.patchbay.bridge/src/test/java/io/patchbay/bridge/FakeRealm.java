@@ -78,7 +78,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
                                 new Class<?>[] {LocalSession.class},
                                 (session, method, arguments) ->
                                         switch (method.getName()) {
-                                            case "close" -> null;
+                                            case "close", "countLostEvents" -> null;
                                             case "isOpen" -> !isSessionKilled;
                                             case "startCall" -> startCall((Payload) arguments[2]);
                                             case "publishIf" ->

@@ -20,6 +20,7 @@ import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -255,6 +256,9 @@ final class FakeRealm implements LocalSessions {
         }
 
         @Override
+        public void countLostEvents(LongAdder counter) {}
+
+@Override
         public void chargeRequest() {
             if (remainingRequests-- <= 0) {
                 throw new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY);

@@ -139,7 +139,7 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
 
     final RealmSessionTracker newSessionTracker(InboundConverter converter) {
         return new RealmSessionTracker(
-                context.sessions(), converter.realm(), identityOf(converter));
+                context.sessions(), converter.realm(), identityOf(converter), stats.lostBySubscribers);
     }
 
     private static Identity identityOf(InboundConverter converter) {

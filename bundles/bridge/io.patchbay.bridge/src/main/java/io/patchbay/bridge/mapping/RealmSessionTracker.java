@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.util.Optional;
 
 /**
@@ -24,11 +25,14 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
     private final LocalSessions sessions;
     private final Uri realm;
     private final Identity identity;
+private final LongAdder lostEvents;
     private final ListenerRegistration registration;
     private @Nullable LocalSession session;
     private boolean isClosed;
 
-    public RealmSessionTracker(LocalSessions sessions, String realm, Identity identity) {
+    /** Opens sessions that use the given counter for {@link LocalSession#countLostEvents}. */
+    public RealmSessionTracker(LocalSessions sessions, String realm, Identity identity, LongAdder lostEvents) {
+this.lostEvents = lostEvents;
         this.identity = identity;
         this.sessions = sessions;
         this.realm = Uri.of(realm);
@@ -40,7 +44,8 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
         if (realmUri.equals(realm) && !isClosed) {
             session = sessions.open(realm, identity).orElse(null);
             if (session != null) {
-                LOG.debug("Bridge session joined realm {}", realm);
+session.countLostEvents(lostEvents);
+ LOG.debug("Bridge session joined realm {}", realm);
             }
         }
     }

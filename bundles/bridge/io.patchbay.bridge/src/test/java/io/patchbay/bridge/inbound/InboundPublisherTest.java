@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +64,7 @@ class InboundPublisherTest {
     private final FakeRealm realm = new FakeRealm();
     private final MappingStats stats = new MappingStats();
     private final RealmSessionTracker sessionTracker =
-            new RealmSessionTracker(realm, FakeRealm.NAME, RealmSessionTracker.BRIDGE_IDENTITY);
+            new RealmSessionTracker(realm, FakeRealm.NAME, RealmSessionTracker.BRIDGE_IDENTITY, new LongAdder());
     private DeadLetterQueue deadLetters;
     private InboundPublisher publisher;
     private volatile boolean isRoutingReady = true;

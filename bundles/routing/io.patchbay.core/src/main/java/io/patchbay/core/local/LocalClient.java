@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,6 +74,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
     private final RealmMemory realmMemory;
     private int pauses;
     private volatile boolean hasEnded;
+    private volatile @Nullable LongAdder lostEvents;
 
     /** Creates a client. Its requests are queued on the event loop behind the join. Thread-safe. */
     LocalClient(RouterHost host, EventLoopExecutor loop, Realm realm, ClientInfo info) {
@@ -549,6 +551,19 @@ final class LocalClient extends InProcessSession implements LocalSession {
     @Override
     public void closeSlowConsumer() {
         end();
+    }
+
+    @Override
+    public void countLostEvents(LongAdder counter) {
+        lostEvents = counter;
+    }
+
+    @Override
+    public void onEventLost() {
+        LongAdder counter = lostEvents;
+        if (counter != null) {
+            counter.increment();
+        }
     }
 
     @Override

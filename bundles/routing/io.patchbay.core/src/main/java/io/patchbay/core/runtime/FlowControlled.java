@@ -36,6 +36,9 @@ public interface FlowControlled extends Sender {
         loop().execute(this::resume);
     }
 
+    /** Reports that a subscriber did not get an event of this source. Thread-safe. */
+    default void onEventLost() {}
+
     @Override
     default FlowControlled flowControlFor(long receiver) {
         return this;

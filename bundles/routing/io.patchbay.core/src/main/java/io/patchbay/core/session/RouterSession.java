@@ -120,6 +120,11 @@ public final class RouterSession implements Session, FlowControlled {
         policy.monitor().onDropped();
     }
 
+    @Override
+    public void onEventLost() {
+ output.onEventLost();
+}
+
     /** Returns the session's access control. Thread-safe. */
     public SessionAuthorization authorization() {
         return authorization;

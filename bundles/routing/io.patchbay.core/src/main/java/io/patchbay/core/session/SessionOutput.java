@@ -131,4 +131,7 @@ public interface SessionOutput {
     default @Nullable String peerNode() {
         return null;
     }
+
+    /** Reports that a subscriber did not get an event of this session. Thread-safe. */
+    default void onEventLost() {}
 }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -269,6 +270,27 @@ class SlowSubscriberTest {
 
         assertThat(slow.received(Message.Event.class)).hasSize(199);
         assertThat(results.getLast()).isCompletedExceptionally();
+    }
+
+    @Test
+    void countsLostEventsForTheirLocalPublisher() {
+        var lost = new LongAdder();
+        LocalSession publisher = kit.local("bridge");
+        publisher.countLostEvents(lost);
+        kit.burstBytes(0);
+        for (int i = 0; i < 200; i++) {
+            publisher.publishIf(() -> true, Uri.of(TOPIC), Dict.EMPTY, Payload.of(KILOBYTE));
+            kit.settle();
+        }
+        assertThat(lost.sum()).isZero();
+
+        kit.advance(PAST_THROTTLE_TIME);
+        kit.advance(Duration.ofSeconds(2));
+        long missed = 200 - slow.received().size();
+        publish(kit.join(0), 10);
+
+        assertThat(lost.sum()).isPositive().isEqualTo(missed);
+        assertThat(kit.counters().eventsDropped.sum()).isGreaterThan(missed);
     }
 
     private void publish(TestClient publisher, int events) {
