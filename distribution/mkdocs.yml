@@ -103,6 +103,7 @@ nav:
           - Metrics: reference/metrics.md
           - Limits: reference/limits.md
           - Expressions: reference/expressions.md
+          - Bridge failures: reference/bridge-failures.md
           - What has been tested: reference/tested.md
       - WAMP:
           - WAMP compliance: reference/wamp-compliance.md

@@ -38,7 +38,7 @@ final class SpoolSink implements Sink {
             // The bridge now discards its copy of the record.
             return SendResult.ACCEPTED;
         } catch (IOException e) {
-            return SendResult.retry("cannot write to the spool directory: " + e);
+            return SendResult.unavailable("cannot write to the spool directory: " + e);
         }
     }
 

@@ -44,6 +44,6 @@ class PluginNameConnectorTest extends BidirectionalConnectorContract {
     @Test
     void rejectsTopicOutsideOfDirectory() throws Exception {
         assertThat(send(openSink(settings()), List.of(record("../outside", new byte[1]))))
-                .hasOnlyElementsOfType(SendResult.Rejected.class);
+                .containsExactly(SendResult.rejected("the topic is not a valid directory name"));
     }
 }

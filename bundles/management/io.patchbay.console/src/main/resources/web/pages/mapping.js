@@ -10,7 +10,7 @@ import { SettingFields, withValue } from '../ui/settings.js';
 import { pagedTable, table } from '../ui/table.js';
 import { MATCH_POLICIES } from './grants.js';
 
-const LEVELS = { running: 'success', paused: 'warning', failing: 'danger' };
+const LEVELS = { running: 'success', paused: 'warning', degraded: 'warning', failing: 'danger' };
 
 export const connectors = new Resource(() => api.get('/bridge_connectors'));
 

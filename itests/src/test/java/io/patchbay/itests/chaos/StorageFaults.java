@@ -303,13 +303,18 @@ final class StorageFaults {
     private void rollOutSecret(int first) throws IOException {
         String file = "bridges.json";
         String original = Files.readString(cluster.router(first).etc(file));
-        String edited = original.replace("\"value\":", "\"headers\": {\"authorization\": \"Bearer abc\"}, \"value\":");
+        String edited =
+                original.replace(
+                        "\"value\":",
+                        "\"headers\": {\"authorization\": \"Bearer abc\"}, \"value\":");
         var waiting = new HashSet<>(nodes);
         for (int i = 0; i < nodes.size(); i++) {
             int next = (first + i) % nodes.size();
             cluster.router(next).withConfig(file, edited);
             waiting.remove(next);
-            awaitAllNodes("the edit of n" + next, node -> hasQuarantinedRecord(node) == waiting.contains(node));
+            awaitAllNodes(
+                    "the edit of n" + next,
+                    node -> hasQuarantinedRecord(node) == waiting.contains(node));
             awaitWrites(NO_NODE);
         }
     }

@@ -283,8 +283,8 @@ final class BridgeController {
     }
 
     /**
-     * Ignores mappings that are quarantined, or whose link is. Waiting does not repair that record, and all nodes
-     * share it, so none would be ready for the operator to replace it.
+     * Ignores mappings that are quarantined, or whose link is. Waiting does not repair that record,
+     * and all nodes share it, so none would be ready for the operator to replace it.
      */
     private Optional<String> requiredMappingError() {
         return bridges.mappings().stream()

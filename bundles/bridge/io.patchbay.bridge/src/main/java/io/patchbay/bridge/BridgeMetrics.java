@@ -35,7 +35,7 @@ final class BridgeMetrics {
     }
 
     private static void collectHealth(boolean isUp, Sink sink) {
-        sink.gauge("mapping_up",  "Whether the mapping is healthy", isUp ? 1 : 0);
+        sink.gauge("mapping_up", "Whether the mapping is healthy", isUp ? 1 : 0);
     }
 
     private static void collectCounters(RunningMapping mapping, Sink sink) {
@@ -98,7 +98,7 @@ sink.counter("lost_by_subscribers_total", "Events of an inbound mapping that sub
         RunningMapping.QueueDepth depth = mapping.queueDepth();
         double age = RunningMapping.ageMillis(depth.oldestTimestamp()) / MILLIS_PER_SECOND;
         int deadLetters = mapping.deadLetters.size();
-        boolean isUp = mapping.currentError().isEmpty();
+        boolean isUp = mapping.health().error().isEmpty();
         sink.gauge("queue_events", "Number of queued events", depth.size());
         sink.gauge("queue_bytes", "Size of the queued events, in bytes", depth.bytes());
         sink.gauge(

@@ -469,7 +469,8 @@ final class BridgeProcedures {
         String name = call.stringArg(NAME);
         Map<String, Object> unstarted = bridges.unstartedStatuses().get(name);
         if (unstarted != null) {
-            throw ManagementError.exception(WampError.UNAVAILABLE, "mapping " + name + ": " + unstarted.get(ERROR));
+            throw ManagementError.exception(
+                    WampError.UNAVAILABLE, "mapping " + name + ": " + unstarted.get(ERROR));
         }
         return bridges.mapping(name).orElseThrow(() -> mappings.notFound(name));
     }

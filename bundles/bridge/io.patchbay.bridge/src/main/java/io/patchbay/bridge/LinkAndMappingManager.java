@@ -16,6 +16,7 @@ import io.patchbay.bridge.outbound.OutboundMapping;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.spec.SpecNames;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
@@ -32,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.patchbay.bridge.spec.SpecNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,7 +95,6 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     private final Map<String, String> startErrors = new ConcurrentHashMap<>();
     private final Map<String, String> formerQueueErrors = new ConcurrentHashMap<>();
-    private final ProgressMonitor progress = new ProgressMonitor();
     private final SourceReleaser releaser;
 
     private Collection<LinkSpec> appliedLinks = List.of();
@@ -269,7 +268,8 @@ final class LinkAndMappingManager implements AutoCloseable {
     }
 
     /**
-     * Sets the mappings that exist but cannot be loaded, with the reasons, for the next {@link #apply}. They keep their data even if no specification is applied for them.
+     * Sets the mappings that exist but cannot be loaded, with the reasons, for the next {@link
+     * #apply}. They keep their data even if no specification is applied for them.
      */
     synchronized void setLoadErrors(Map<String, String> errors) {
         loadErrors = errors;
@@ -392,12 +392,16 @@ final class LinkAndMappingManager implements AutoCloseable {
             List<RunningMapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
         rejecting.forEach(MappingSubscription::close);
         rejecting.clear();
-        startErrors.keySet().removeIf(name -> !mappingSpecs.containsKey(name) && !loadErrors.containsKey(name));
-        loadErrors.forEach((name, error) -> {
-            if (!mappingSpecs.containsKey(name)) {
-                startErrors.put(name, error + "; its topic is unknown, so no events are queued");
-            }
-        });
+        startErrors
+                .keySet()
+                .removeIf(name -> !mappingSpecs.containsKey(name) && !loadErrors.containsKey(name));
+        loadErrors.forEach(
+                (name, error) -> {
+                    if (!mappingSpecs.containsKey(name)) {
+                        startErrors.put(
+                                name, error + "; its topic is unknown, so no events are queued");
+                    }
+                });
         obsolete.forEach(RunningMapping::beforeStop);
         for (RunningMapping mapping : obsolete) {
             formerQueueErrors.remove(mapping.spec().name());
@@ -406,7 +410,6 @@ final class LinkAndMappingManager implements AutoCloseable {
                 if (hasStaleData(mapping)) {
                     deleteFilesIfEmpty(mapping);
                 }
-                mapping.stats.clearOngoingError(); // the new specification may have fixed the error
             } else {
                 removeMapping(mapping.spec().name());
             }
@@ -493,7 +496,10 @@ final class LinkAndMappingManager implements AutoCloseable {
     private void applyMapping(MappingSpec spec, @Nullable PendingMapping pending) {
         if (pending == null) {
             mapping(spec.name())
-                    .filter(running -> !running.spec().json().equals(spec.json()) || !running.spec().loadError().equals(spec.loadError()))
+                    .filter(
+                            running ->
+                                    !running.spec().json().equals(spec.json())
+                                            || !running.spec().loadError().equals(spec.loadError()))
                     .ifPresent(running -> running.updatePaused(spec));
             return;
         }
@@ -605,7 +611,12 @@ final class LinkAndMappingManager implements AutoCloseable {
     }
 
     private Map<String, Object> unstartedStatus(String name, String error) {
-        String link = appliedMappings.stream().filter(spec -> spec.name().equals(name)).map(MappingSpec::link).findAny().orElse("");
+        String link =
+                appliedMappings.stream()
+                        .filter(spec -> spec.name().equals(name))
+                        .map(MappingSpec::link)
+                        .findAny()
+                        .orElse("");
         return Map.of("name", name, "bridge", link, "state", "failing", "error", error);
     }
 
@@ -782,20 +793,9 @@ final class LinkAndMappingManager implements AutoCloseable {
         links().forEach((name, link) -> errors.put(name, link.currentError()));
         errors.values().removeIf(String::isEmpty);
         problems.replaceAll(ProblemKind.BRIDGE_LINK_DOWN, errors);
-        // A link that is down is one problem, however many mappings use it.
-        List<ProgressMonitor.Sample> samples =
-                mappings().stream()
-                        .filter(mapping -> !mapping.spec().isPaused())
-                        .filter(
-                                mapping ->
-                                        !errors.containsKey(mapping.spec().link())
-                                                || !mapping.blockingError().isEmpty())
-                        .map(ProgressMonitor.Sample::of)
-                        .toList();
-        var blocked = new HashMap<>(progress.update(samples, System.nanoTime()));
+        var blocked = new HashMap<>(formerQueueErrors);
         blocked.putAll(startErrors);
-        formerQueueErrors.forEach(blocked::putIfAbsent);
-        problems.replaceAll(ProblemKind.BRIDGE_MAPPING_BLOCKED, blocked);
+        MappingProblems.report(mappings(), errors.keySet(), blocked, problems);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.management.ManagementEvents;
+import io.patchbay.bridge.mapping.MappingHealth;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Payload;
@@ -34,10 +35,13 @@ final class MappingStatePublisher {
             return;
         }
         for (RunningMapping mapping : bridges.mappings()) {
-            publishState(events, mapping.spec().name(), mapping.state(), mapping.currentError());
+            MappingHealth health = mapping.health();
+            publishState(events, mapping.spec().name(), health.state().toString(), health.error());
         }
         Map<String, Map<String, Object>> unstarted = bridges.unstartedStatuses();
-        unstarted.forEach((name, status) -> publishState(events, name, "failing", String.valueOf(status.get("error"))));
+        unstarted.forEach(
+                (name, status) ->
+                        publishState(events, name, "failing", String.valueOf(status.get("error"))));
         for (String name : Set.copyOf(publishedStates.keySet())) {
             if (bridges.mapping(name).isEmpty() && !unstarted.containsKey(name)) {
                 publishedStates.remove(name);

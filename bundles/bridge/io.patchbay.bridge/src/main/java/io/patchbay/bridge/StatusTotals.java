@@ -16,6 +16,7 @@ import java.util.TreeMap;
 final class StatusTotals {
 
     private static final String LAST_ERROR_TIME = "last_error_time";
+    private static final List<String> BAD_STATES = List.of("degraded", "failing");
 
     private StatusTotals() {}
 
@@ -25,13 +26,13 @@ final class StatusTotals {
         return call.has("name") ? totals.getFirst() : totals;
     }
 
-    /** Adds up the counters. The state is that of a failing node, if there is one. */
+    /** Adds up the counters. The state is that of the node in the worst one. */
     private static Map<String, Object> total(List<Dict> nodes) {
         Dict worst =
-                nodes.stream()
-                        .filter(node -> "failing".equals(node.get("state")))
-                        .findFirst()
-                        .orElse(nodes.getFirst());
+                Collections.max(
+                        nodes,
+                        Comparator.comparingInt(
+                                node -> BAD_STATES.indexOf(node.string("state", ""))));
         var total = new LinkedHashMap<>(worst.asMap());
         total.putAll(sum(nodes));
         total.put("dropped", sum(nodes.stream().map(node -> node.dict("dropped")).toList()));

@@ -40,10 +40,10 @@ class BridgeComponentTest {
     @TempDir Path base;
 
     private BundleContext context() {
- return context(base);
-}
+        return context(base);
+    }
 
-static BundleContext context(Path base) {
+    static BundleContext context(Path base) {
         return stub(
                 BundleContext.class,
                 Map.of(

@@ -18,6 +18,7 @@ import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.mapping.MappingData;
+import io.patchbay.bridge.mapping.MappingHealth;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.DeadLetter;
@@ -421,7 +422,7 @@ class LinkAndMappingManagerTest {
         bridges.removeConnector(broken);
 
         assertThat(awaitRecords(2)).containsExactly("1", "2");
-        await(() -> mapping.state().equals("running"));
+        await(() -> mapping.health().state() == MappingHealth.State.RUNNING);
     }
 
     @ParameterizedTest
@@ -451,7 +452,7 @@ class LinkAndMappingManagerTest {
         await(
                 () ->
                         method.equals("pause")
-                                ? mapping.state().equals("running")
+                                ? mapping.health().state() == MappingHealth.State.RUNNING
                                         && bridges.links().get("list").isOpen()
                                 : mapping.currentError().contains(broken.getClass().getName()));
 
@@ -584,7 +585,7 @@ class LinkAndMappingManagerTest {
                                 Map.of("type", "wamp_publish", "realm", FakeRealm.NAME))));
 
         RunningMapping mapping = bridges.mapping("in").orElseThrow();
-        await(() -> opened.get() == 2 && mapping.state().equals("running"));
+        await(() -> opened.get() == 2 && mapping.health().state() == MappingHealth.State.RUNNING);
         assertThat(closed).hasValue(1);
         assertThat(mapping.stats.lastError().cause()).isEqualTo("the thread has died");
     }
@@ -681,10 +682,7 @@ class LinkAndMappingManagerTest {
     }
 
     private static boolean isReportedAsBlocked(RunningMapping mapping) {
-        var monitor = new ProgressMonitor();
-        var samples = List.of(ProgressMonitor.Sample.of(mapping));
-        monitor.update(samples, 0);
-        return !monitor.update(samples, TimeUnit.SECONDS.toNanos(5)).isEmpty();
+        return mapping.health().state() == MappingHealth.State.FAILING;
     }
 
     @ParameterizedTest

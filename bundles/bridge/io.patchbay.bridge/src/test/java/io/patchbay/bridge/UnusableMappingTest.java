@@ -45,8 +45,7 @@ class UnusableMappingTest {
             """
             {`name`: `orders`, `bridge`: `erp`, `delivery`: `at_least_once`,
              `match`: {`realm`: `realm1`, `topic`: `com.example.orders`},
-             `action`: {`value`: `{{event.args |> head}}`, `headers`: {`a`: `b`},
-                        `options`: {`encoding`: `string`}}}
+             `action`: {`value`: `{{event.args |> head}}`, `headers`: {`a`: `b`}}}
             """;
 
     private enum Reason {
@@ -82,13 +81,15 @@ class UnusableMappingTest {
 
     private void inject(Reason reason) {
         switch (reason) {
-            case SECRET_IN_ANOTHER_FILE -> put(MAPPINGS, NAME, MAPPING.replace("`b`", "`$[local:declaration]`"));
+            case SECRET_IN_ANOTHER_FILE ->
+                    put(MAPPINGS, NAME, MAPPING.replace("`b`", "`$[local:declaration]`"));
             case INVALID_SETTING -> put(MAPPINGS, NAME, MAPPING.replace("at_least", "exactly"));
             case INVALID_MATCH -> put(MAPPINGS, NAME, MAPPING.replace("`realm1`", "[]"));
             case NOT_AN_OBJECT -> put(MAPPINGS, NAME, "null");
             case NOT_JSON -> put(MAPPINGS, NAME, "?");
             case CORRUPT -> store.corrupt(MAPPINGS, NAME);
-            case LINK_SECRET_IN_ANOTHER_FILE -> put(LINKS, "erp", "{`name`: `erp`, `pin`: `$[local:declaration]`}");
+            case LINK_SECRET_IN_ANOTHER_FILE ->
+                    put(LINKS, "erp", "{`name`: `erp`, `pin`: `$[local:declaration]`}");
             case LINK_CORRUPT -> store.corrupt(LINKS, "erp");
             case LINK_MISSING -> store.commit(List.of(Change.remove(LINKS, "erp")));
             case CONNECTOR_MISSING -> put(LINKS, "erp", "{`name`: `erp`, `connector`: `absent`}");
@@ -162,8 +163,11 @@ class UnusableMappingTest {
     @Test
     void keepsDeadLettersOfInboundMappingOpen() {
         put(LINKS, "erp", LINK);
-        put(MAPPINGS, NAME, "{`name`: `orders`, `bridge`: `erp`, `action`: {`realm`: `realm1`},"
-                + " `from`: {`pin`: `$[local:declaration]`}}");
+        put(
+                MAPPINGS,
+                NAME,
+                "{`name`: `orders`, `bridge`: `erp`, `action`: {`realm`: `realm1`},"
+                        + " `from`: {`pin`: `$[local:declaration]`}}");
         start();
 
         assertFailingWithAttachedData("this node lacks");
@@ -188,13 +192,14 @@ class UnusableMappingTest {
         LinkAndMappingManager bridges = component.bridges();
         bridges.sweepData();
         assertThat(bridges.context().data().catalog().ids(false)).containsExactly(DATA_ID);
-        await().untilAsserted(() -> {
-            assertThat(bridges.statuses()).hasSize(1);
-            Map<String, Object> status = bridges.statuses().getFirst();
-            assertThat(status).containsEntry("state", "failing");
-            assertThat(status.get("error")).asString().contains(error);
-            assertThat(NodeHealth.problems()).asString().containsAnyOf(NAME, "erp");
-        });
+        await().untilAsserted(
+                        () -> {
+                            assertThat(bridges.statuses()).hasSize(1);
+                            Map<String, Object> status = bridges.statuses().getFirst();
+                            assertThat(status).containsEntry("state", "failing");
+                            assertThat(status.get("error")).asString().contains(error);
+                            assertThat(NodeHealth.problems()).asString().containsAnyOf(NAME, "erp");
+                        });
     }
 
     private void assertDeliveredAfterRepair(String... payloads) {
@@ -220,7 +225,13 @@ class UnusableMappingTest {
     }
 
     private void start() {
-        component = new BridgeComponent(BridgeComponentTest.context(base), Map.of(), realm, realm, OutboundService.standalone());
+        component =
+                new BridgeComponent(
+                        BridgeComponentTest.context(base),
+                        Map.of(),
+                        realm,
+                        realm,
+                        OutboundService.standalone());
         component.addStore(store);
         await().until(component.controller()::isRoutingReady);
         reconcile();

@@ -11,6 +11,7 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.SendResult.Kind;
 import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigException;
@@ -42,6 +43,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import javax.management.MBeanServer;
@@ -151,7 +153,7 @@ public abstract class ConnectorContract {
             if (next < end) {
                 assertThat(results.subList(accepted, results.size()))
                         .as("results from the first failed record on")
-                        .hasOnlyElementsOfType(SendResult.Retry.class);
+                        .allMatch(ConnectorContract::isTransient);
                 assertThat(++failures).as("failed attempts: %s", results).isLessThan(MAX_ATTEMPTS);
                 Thread.sleep(RETRY_DELAY_MS);
             }
@@ -289,7 +291,7 @@ public abstract class ConnectorContract {
         Sink sink = openSink(settings());
         BridgeRecord hostile = record("../../a b/#?+\0\r\n", new byte[1]);
 
-        for (int i = 0; send(sink, List.of(hostile)).getFirst() instanceof SendResult.Retry; i++) {
+        for (int i = 0; isTransient(send(sink, List.of(hostile)).getFirst()); i++) {
             assertThat(i).as("retries of the hostile topic").isLessThan(MAX_ATTEMPTS);
             Thread.sleep(RETRY_DELAY_MS);
         }
@@ -335,7 +337,7 @@ public abstract class ConnectorContract {
         Optional<Map<String, Object>> settings = settingsForPort(server.getLocalPort());
         if (settings.isPresent()) {
             Thread.ofVirtual().start(() -> answerWithGarbage(server));
-            assertRequestsRetry(settings.get());
+            assertSendFails(settings.get(), ConnectorContract::isTransient);
         }
     }
 
@@ -353,13 +355,14 @@ public abstract class ConnectorContract {
         }
     }
 
-    /** Accepting would lose the record, and rejecting would make it a dead letter. */
+    /** Accepting would lose the record, and blaming it could make it a dead letter. */
     @Test
     void requestsRetryWhileBrokerIsUnavailable() throws Exception {
-        assertRequestsRetry(unavailableSettings());
+        assertSendFails(unavailableSettings(), result -> is(result, Kind.UNAVAILABLE));
     }
 
-    private void assertRequestsRetry(Map<String, Object> settings) throws Exception {
+    private void assertSendFails(Map<String, Object> settings, Predicate<SendResult> expected)
+            throws Exception {
         Sink sink;
         try {
             sink = openSink(settings);
@@ -368,7 +371,16 @@ public abstract class ConnectorContract {
             return;
         }
 
-        assertThat(send(sink, List.of(record(newTopic(), new byte[1]))))
-                .hasOnlyElementsOfType(SendResult.Retry.class);
+        assertThat(send(sink, List.of(record(newTopic(), new byte[1])))).allMatch(expected);
+    }
+
+    private static boolean is(SendResult result, Kind kind) {
+        return result instanceof SendResult.Failure failure && failure.kind() == kind;
+    }
+
+    private static boolean isTransient(SendResult result) {
+        return result instanceof SendResult.Failure
+                && !is(result, Kind.REJECTED)
+                && !is(result, Kind.REFUSED);
     }
 }

@@ -3,12 +3,12 @@ package io.patchbay.testsupport;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.spi.store.BackupSummary;
 import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.spi.store.WriteOrigin;
 
-import io.patchbay.spi.store.CorruptRecordException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +60,10 @@ public final class MemoryStore implements LocalStore {
 
     private MemoryRecordMap records(String name) {
         return maps.computeIfAbsent(
-                name, key -> new MemoryRecordMap(key, new ConcurrentSkipListMap<>(), ConcurrentHashMap.newKeySet()));
+                name,
+                key ->
+                        new MemoryRecordMap(
+                                key, new ConcurrentSkipListMap<>(), ConcurrentHashMap.newKeySet()));
     }
 
     /** Simulates a checksum mismatch of a record, until it is written again. */
@@ -231,7 +234,8 @@ public final class MemoryStore implements LocalStore {
         return new BackupSummary(file, Instant.EPOCH, incarnation(), records, 0);
     }
 
-    private record MemoryRecordMap(String name, NavigableMap<String, byte[]> contents, Set<String> corruptKeys)
+    private record MemoryRecordMap(
+            String name, NavigableMap<String, byte[]> contents, Set<String> corruptKeys)
             implements RecordMap {
         @Override
         public Optional<byte[]> get(String key) {

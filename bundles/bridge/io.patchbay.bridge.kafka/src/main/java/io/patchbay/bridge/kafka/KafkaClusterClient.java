@@ -10,6 +10,8 @@ import io.patchbay.bridge.kafka.KafkaLinkSettings.Cluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -22,7 +24,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The client configuration of a Kafka cluster and an admin client for health and topic checks.
@@ -132,23 +136,43 @@ final class KafkaClusterClient implements AutoCloseable {
         return responseLimit;
     }
 
-    /**
-     * Returns whether the topic does not exist and automatic creation is disabled. If no broker
-     * responds, blocks until the request times out and returns {@code false}.
-     */
-    boolean isTopicMissing(String topic) {
-        if (autoCreateTopics) {
-            return false;
-        }
-        try {
-            requireTopics(List.of(topic));
-            return false;
-        } catch (Exception e) {
-            return KafkaErrorClassifier.unwrap(e) instanceof UnknownTopicOrPartitionException;
-        }
+    boolean autoCreatesTopics() {
+        return autoCreateTopics;
     }
 
-    /** Throws unless all topics exist. Blocks like {@link #isTopicMissing}. */
+    /** Asks a broker about topics. The future does not fail, and completes within five seconds. */
+    CompletableFuture<List<TopicState>> describeTopics(Collection<String> topics) {
+        var options = new DescribeTopicsOptions().timeoutMs(REQUEST_TIMEOUT_MS);
+        List<CompletableFuture<TopicState>> states =
+                healthCheck
+                        .admin()
+                        .describeTopics(topics, options)
+                        .topicNameValues()
+                        .entrySet()
+                        .stream()
+                        .map(entry -> toState(entry.getKey(), entry.getValue()))
+                        .toList();
+        return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> states.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static CompletableFuture<TopicState> toState(
+            String topic, KafkaFuture<TopicDescription> answer) {
+        var state = new CompletableFuture<TopicState>();
+        answer.whenComplete(
+                (found, failure) ->
+                        state.complete(
+                                failure == null
+                                        ? TopicState.of(found)
+                                        : TopicState.of(topic, failure)));
+        // An admin client whose thread has died does not even time out.
+        return state.completeOnTimeout(
+                TopicState.of(topic, TopicState.Status.UNKNOWN),
+                REQUEST_TIMEOUT_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    /** Throws unless all topics exist. Blocks. */
     void requireTopics(Collection<String> topics) throws Exception {
         try {
             healthCheck

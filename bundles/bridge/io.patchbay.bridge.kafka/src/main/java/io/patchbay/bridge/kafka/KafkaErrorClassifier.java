@@ -13,6 +13,7 @@ import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
 
 import java.util.Objects;
@@ -21,19 +22,31 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
-/** Classifies Kafka client exceptions as retriable or permanent. */
+/** Translates Kafka client exceptions to send results and descriptions. */
 final class KafkaErrorClassifier {
     private static final int MAX_CAUSES = 20;
 
     private KafkaErrorClassifier() {}
 
-    static SendResult classify(Throwable failure) {
+    static SendResult.Failure classify(String topic, Throwable failure) {
         Throwable cause = unwrap(failure);
+        // In a transaction, the records of other topics fail with the same exception.
+        if (cause instanceof TopicAuthorizationException denied
+                && (denied.unauthorizedTopics().isEmpty()
+                        || denied.unauthorizedTopics().contains(topic))) {
+            return SendResult.refused("not authorized to write to topic " + topic);
+        }
         String message =
                 cause instanceof SslAuthenticationException
                         ? describe(cause)
                         : cause.getClass().getSimpleName() + ": " + cause.getMessage();
-        return isPermanent(cause) ? SendResult.rejected(message) : SendResult.retry(message);
+        String text = "topic " + topic + ": " + message;
+        if (isPermanent(cause)) {
+            return SendResult.rejected(text);
+        }
+        return cause instanceof UnknownServerException
+                ? SendResult.retry(text)
+                : SendResult.unavailable(text);
     }
 
     /** Returns whether the failure is specific to the record and would recur on a retry. */
@@ -43,8 +56,7 @@ final class KafkaErrorClassifier {
                 || cause instanceof InvalidTopicException
                 || cause instanceof InvalidRecordException
                 || cause instanceof SerializationException
-                || cause instanceof UnsupportedForMessageFormatException
-                || cause instanceof TopicAuthorizationException;
+                || cause instanceof UnsupportedForMessageFormatException;
     }
 
     /** Returns a description of the failure for logs and status output. */

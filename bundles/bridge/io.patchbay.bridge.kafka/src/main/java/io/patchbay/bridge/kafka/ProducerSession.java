@@ -3,37 +3,52 @@ package io.patchbay.bridge.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.bridge.OrderingBarrier;
 import io.patchbay.api.bridge.SendResult;
-import io.patchbay.api.bridge.Sink;
 
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 
-/** A Kafka producer that is used until its first retriable failure and then replaced. */
+/** A Kafka producer that is used until it fails or its buffered records must be discarded. */
 class ProducerSession {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The most that a record needs in a batch besides its key, value and headers. */
+    private static final int RECORD_OVERHEAD_BYTES = 32;
 
     /** The content type header name that Kafka tools recognize. */
     static final String CONTENT_TYPE = "content-type";
 
     protected final Producer<byte[], byte[]> producer;
-    private final OrderingBarrier barrier = new OrderingBarrier();
+    final PendingRecords pending;
+    private final BiConsumer<BridgeRecord, SendResult> listener;
+    private final AtomicReference<SendResult.@Nullable Failure> abortCause =
+            new AtomicReference<>();
 
     private final ClientMemory memory = new ClientMemory();
     private final Metric totalBytes;
     private final Metric availableBytes;
-    private volatile boolean isTopicFixed;
+    private volatile Map<TopicPartition, SendResult.Failure> discardCauses = Map.of();
 
-    ProducerSession(Producer<byte[], byte[]> producer) {
+    /** The listener learns of each result of the producer before a waiting sender continues. */
+    ProducerSession(
+            Producer<byte[], byte[]> producer,
+            PendingRecords pending,
+            BiConsumer<BridgeRecord, SendResult> listener) {
+        this.pending = pending;
+        this.listener = listener;
         this.producer = producer;
         this.totalBytes = metric(producer, "buffer-total-bytes");
         this.availableBytes = metric(producer, "buffer-available-bytes");
@@ -54,49 +69,77 @@ class ProducerSession {
         memory.set(Math.max(memory.bytes(), used));
     }
 
-    /** Sets whether a missing permission for a topic is retried; see {@link Sink#useFixedTopic}. */
-    final void setTopicFixed(boolean isFixed) {
-        isTopicFixed = isFixed;
+    /** Returns why the session has ended, or {@code null} if it is usable. */
+    final SendResult.@Nullable Failure abortCause() {
+        return abortCause.get();
     }
 
     /**
-     * Returns whether the record is a retry of one that failed in this session, which requires a
-     * new session.
+     * Returns the number of partitions. Throws a {@link TimeoutException} if it is not known yet.
      */
-    final boolean needsReplacement(BridgeRecord record) {
-        return barrier.hasFailed(record);
+    final int partitionCount(String topic) {
+        return producer.partitionsFor(topic).size();
     }
 
-    /** Sends a record. Must be called on the mapping's thread. */
-    CompletionStage<SendResult> send(BridgeRecord record, PartitionSelector partitionSelector) {
-        SendResult earlierFailure = barrier.failIfTripped(record);
-        if (earlierFailure != null) {
-            return CompletableFuture.completedStage(earlierFailure);
-        }
+    /**
+     * Sends a record. Must be called on the mapping's thread.
+     *
+     * @throws TimeoutException if the producer lacks the metadata or buffer space to take the
+     *     record
+     */
+    CompletionStage<SendResult> send(BridgeRecord record, TopicPartition partition) {
+        ProducerRecord<byte[], byte[]> message = toProducerRecord(record, partition.partition());
+        PendingRecords.Ticket ticket = pending.add(partition, size(message));
         var future = new CompletableFuture<SendResult>();
+        Thread caller = Thread.currentThread();
         try {
             producer.send(
-                    toProducerRecord(record, partitionSelector),
-                    (metadata, failure) -> future.complete(toResult(record, failure)));
-        } catch (IllegalArgumentException e) {
-            future.complete(SendResult.rejected(String.valueOf(e.getMessage())));
-        } catch (KafkaException | IllegalStateException e) {
-            // The producer failed on a different record, so this one can be retried.
-            var retry = new SendResult.Retry(KafkaErrorClassifier.describe(e));
-            abort(record, retry);
-            future.complete(retry);
+                    message,
+                    (metadata, failure) -> {
+                        if (failure instanceof TimeoutException
+                                && Thread.currentThread().equals(caller)) {
+                            future.completeExceptionally(failure);
+                            return;
+                        }
+                        SendResult result =
+                                failure == null
+                                        ? SendResult.ACCEPTED
+                                        : toFailure(partition, failure);
+                        listener.accept(record, result);
+                        future.complete(result);
+                        pending.remove(ticket, failure == null);
+                    });
+            if (future.isCompletedExceptionally()) {
+                throw (TimeoutException) future.exceptionNow();
+            }
+        } catch (RuntimeException e) {
+            pending.remove(ticket, false);
+            throw e;
         }
         return future;
     }
 
-    private ProducerRecord<byte[], byte[]> toProducerRecord(
-            BridgeRecord record, PartitionSelector selector) {
-        String topic = record.topic();
-        Integer partition = selector.select(record, () -> producer.partitionsFor(topic).size());
+    private static long size(ProducerRecord<byte[], byte[]> message) {
+        long bytes = RECORD_OVERHEAD_BYTES + length(message.key()) + length(message.value());
+        for (Header header : message.headers()) {
+            bytes += header.key().length() + length(header.value());
+        }
+        return bytes;
+    }
 
+    private static long length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
+    }
+
+    private static ProducerRecord<byte[], byte[]> toProducerRecord(
+            BridgeRecord record, int partition) {
         var result =
                 new ProducerRecord<>(
-                        topic, partition, record.timestamp(), record.key(), record.payload());
+                        record.topic(),
+                        partition < 0 ? null : partition,
+                        record.timestamp(),
+                        record.key(),
+                        record.payload());
         record.headers().forEach(header -> result.headers().add(header.name(), header.value()));
         String type = record.contentType();
         if (type != null && record.lastHeader(CONTENT_TYPE) == null) {
@@ -105,22 +148,17 @@ class ProducerSession {
         return result;
     }
 
-    private SendResult toResult(BridgeRecord record, @Nullable Exception failure) {
-        if (failure == null) {
-            return SendResult.ACCEPTED;
+    private SendResult toFailure(TopicPartition partition, Exception exception) {
+        SendResult.Failure failure = KafkaErrorClassifier.classify(partition.topic(), exception);
+        if (failure.kind() == SendResult.Kind.REFUSED) {
+            return failure;
         }
-        SendResult result = KafkaErrorClassifier.classify(failure);
-        boolean isMappingAtFault =
-                isTopicFixed
-                        && KafkaErrorClassifier.unwrap(failure)
-                                instanceof TopicAuthorizationException;
-        if (result instanceof SendResult.Rejected rejected && (isMappingAtFault || !mayReject())) {
-            result = new SendResult.Retry(rejected.cause());
+        if (failure.kind() == SendResult.Kind.REJECTED) {
+            return mayReject() ? failure : SendResult.unavailable(failure.cause());
         }
-        if (result instanceof SendResult.Retry retry) {
-            abort(record, retry);
-        }
-        return result;
+        SendResult.Failure earlier = abortCause();
+        abort(failure.cause());
+        return earlier == null ? failure : discardCauses.getOrDefault(partition, earlier);
     }
 
     /** Returns whether a permanent failure can be attributed to the current record. Thread-safe. */
@@ -128,14 +166,23 @@ class ProducerSession {
         return true;
     }
 
-    /**
-     * Trips the ordering barrier and closes the producer, which also fails all its unsent records.
-     * Thread-safe.
-     */
-    protected final void abort(BridgeRecord record, SendResult.Retry retry) {
-        if (barrier.trip(record, retry)) {
+    /** Closes the producer, so that no buffered record overtakes a failed one. Thread-safe. */
+    final void abort(String cause) {
+        if (abortCause.compareAndSet(null, SendResult.unavailable(cause))) {
             producer.close(Duration.ZERO);
         }
+    }
+
+    /**
+     * Fails the records of some partitions, which requires closing the producer. First waits for
+     * the other partitions, whose records would otherwise be sent twice.
+     */
+    final void discard(Map<TopicPartition, SendResult.Failure> causes) throws InterruptedException {
+        var stuck = new HashSet<>(causes.keySet());
+        stuck.removeIf(partition -> partition.partition() < 0); // may include healthy partitions
+        pending.awaitAllExcept(stuck, CLOSE_TIMEOUT);
+        discardCauses = causes;
+        abort(causes.values().iterator().next().cause());
     }
 
     /** Marks the end of a batch. */

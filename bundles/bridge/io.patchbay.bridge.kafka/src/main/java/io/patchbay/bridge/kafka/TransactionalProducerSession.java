@@ -5,46 +5,43 @@ import io.patchbay.api.bridge.SendResult;
 
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 
 /**
  * A producer session that sends all records between two flushes in one transaction, so {@code
  * read_committed} consumers see all of them or none. Not thread-safe.
  */
 final class TransactionalProducerSession extends ProducerSession {
-    /** The records of the open transaction. */
-    private final List<BridgeRecord> pending = new ArrayList<>();
-
+    private boolean isInTransaction;
     private final AtomicBoolean hasRejected = new AtomicBoolean();
 
     /** Completes with the outcome of the open transaction. */
     private CompletableFuture<SendResult> commit = new CompletableFuture<>();
 
     /** Blocks until the transactions of the mapping's previous producer have finished. */
-    TransactionalProducerSession(Producer<byte[], byte[]> producer) {
-        super(producer);
+    TransactionalProducerSession(
+            Producer<byte[], byte[]> producer,
+            PendingRecords pending,
+            BiConsumer<BridgeRecord, SendResult> listener) {
+        super(producer, pending, listener);
         producer.initTransactions();
     }
 
     @Override
-    CompletionStage<SendResult> send(BridgeRecord record, PartitionSelector partitionSelector) {
-        if (pending.isEmpty()) {
-            try {
-                producer.beginTransaction();
-            } catch (KafkaException | IllegalStateException e) {
-                abort(record, toRetry(e));
-            }
+    CompletionStage<SendResult> send(BridgeRecord record, TopicPartition partition) {
+        if (!isInTransaction) {
+            producer.beginTransaction();
+            isInTransaction = true;
         }
-        pending.add(record);
-        return super.send(record, partitionSelector)
+        return super.send(record, partition)
                 .thenCombine(
                         commit,
-                        (sent, outcome) -> sent instanceof SendResult.Rejected ? sent : outcome);
+                        (sent, outcome) -> sent instanceof SendResult.Failure ? sent : outcome);
     }
 
     /**
@@ -56,25 +53,21 @@ final class TransactionalProducerSession extends ProducerSession {
         return hasRejected.compareAndSet(false, true);
     }
 
-    private static SendResult.Retry toRetry(RuntimeException cause) {
-        return new SendResult.Retry(
-                "Kafka transaction failed: " + KafkaErrorClassifier.unwrap(cause).getMessage());
-    }
-
     @Override
     void flush() {
-        if (pending.isEmpty()) {
+        if (!isInTransaction) {
             return;
         }
         SendResult outcome = SendResult.ACCEPTED;
         try {
             producer.commitTransaction();
         } catch (KafkaException | IllegalStateException e) {
-            SendResult.Retry retry = toRetry(e);
-            outcome = retry;
-            pending.forEach(record -> abort(record, retry));
+            String cause =
+                    "Kafka transaction failed: " + KafkaErrorClassifier.unwrap(e).getMessage();
+            outcome = SendResult.unavailable(cause);
+            abort(cause);
         }
-        pending.clear();
+        isInTransaction = false;
         commit.complete(outcome);
         commit = new CompletableFuture<>();
     }

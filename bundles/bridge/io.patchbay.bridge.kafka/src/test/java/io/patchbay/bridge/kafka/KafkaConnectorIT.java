@@ -120,7 +120,7 @@ class KafkaConnectorIT {
                 Sink sink = connection.sink("out", options())) {
             assertThat(sendOnce(sink, KafkaFixture.record(KafkaFixture.createTopic(1), "k", "x")))
                     .isInstanceOfSatisfying(
-                            SendResult.Retry.class,
+                            SendResult.Failure.class,
                             retry -> assertThat(retry.cause()).contains("Authentication failed"));
             await().atMost(Duration.ofSeconds(60))
                     .until(
@@ -139,8 +139,8 @@ class KafkaConnectorIT {
         String topic = KafkaFixture.createTopic(2);
         try (BrokerConnection connection = KafkaFixture.connect();
                 Sink sink = connection.sink("out", options())) {
-            assertThat(rejectionCause(send(sink, KafkaFixture.record("nowhere", "k", "x"))))
-                    .isEqualTo("topic nowhere does not exist");
+            assertThat(send(sink, KafkaFixture.record("nowhere", "k", "x")))
+                    .isEqualTo(SendResult.refused("topic nowhere does not exist"));
             assertThat(
                             rejectionCause(
                                     send(
@@ -241,9 +241,9 @@ class KafkaConnectorIT {
                 for (int i = results.size() - 1; i >= 0; i--) {
                     SendResult result =
                             results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
-                    if (!(result instanceof SendResult.Retry)) {
+                    if (!isTransient(result)) {
                         pending.remove(i);
-                        rejected += result instanceof SendResult.Rejected ? 1 : 0;
+                        rejected += result instanceof SendResult.Failure ? 1 : 0;
                     }
                 }
             }
@@ -555,19 +555,19 @@ class KafkaConnectorIT {
     }
 
     @Test
-    void retriesWhileFixedTopicIsMissing() throws Exception {
+    void refusesRestOfBatchWhenMissingTopicAppears() throws Exception {
         try (BrokerConnection connection = KafkaFixture.connect();
                 Sink sink = connection.sink("out", options())) {
-            sink.useFixedTopic();
+
             BridgeRecord first = KafkaFixture.record("late", "k", "first");
-            assertThat(sendOnce(sink, first))
-                    .isEqualTo(SendResult.retry("topic late does not exist"));
+            assertThat(sink.send(first).toCompletableFuture().get())
+                    .isEqualTo(SendResult.refused("topic late does not exist"));
 
             KafkaFixture.BROKER.createTopic("late", 1);
 
             assertThat(sendOnce(sink, KafkaFixture.record("late", "k", "second")))
                     .as("a later record must not overtake")
-                    .isInstanceOf(SendResult.Retry.class);
+                    .isInstanceOf(SendResult.Failure.class);
             assertThat(send(sink, first)).isEqualTo(SendResult.ACCEPTED);
         }
     }
@@ -672,9 +672,7 @@ class KafkaConnectorIT {
     /** Sends a record and retries it, as the bridge does, until it is accepted or rejected. */
     private static SendResult send(Sink sink, BridgeRecord record) {
         return await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () -> sendOnce(sink, record),
-                        result -> !(result instanceof SendResult.Retry));
+                .until(() -> sendOnce(sink, record), result -> !isTransient(result));
     }
 
     private static SendResult sendOnce(Sink sink, BridgeRecord record) throws Exception {
@@ -684,8 +682,8 @@ class KafkaConnectorIT {
     }
 
     private static String rejectionCause(SendResult result) {
-        assertThat(result).isInstanceOf(SendResult.Rejected.class);
-        return ((SendResult.Rejected) result).cause();
+        assertThat(result).hasFieldOrPropertyWithValue("kind", SendResult.Kind.REJECTED);
+        return ((SendResult.Failure) result).cause();
     }
 
     private static Map<String, Object> credentials(String mechanism, String password) {
@@ -706,5 +704,11 @@ class KafkaConnectorIT {
             options.put((String) entries[i], entries[i + 1]);
         }
         return ConfigReader.of(options);
+    }
+
+    private static boolean isTransient(SendResult result) {
+        return result instanceof SendResult.Failure failure
+                && failure.kind() != SendResult.Kind.REJECTED
+                && failure.kind() != SendResult.Kind.REFUSED;
     }
 }

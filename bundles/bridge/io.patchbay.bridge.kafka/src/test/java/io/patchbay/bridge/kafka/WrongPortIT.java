@@ -66,7 +66,7 @@ class WrongPortIT {
         ResponseLimit limit = ResponseLimit.forMetadata();
         ProducerSession producer =
                 new ProducerSettings("out", SinkOptions.of(ConfigReader.of(Map.of())), config)
-                        .open(limit);
+                        .open(limit, (record, result) -> {});
         try {
             awaitError(limit::recentError, hint);
         } finally {

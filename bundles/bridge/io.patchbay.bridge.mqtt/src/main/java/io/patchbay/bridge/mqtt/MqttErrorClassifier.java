@@ -7,29 +7,34 @@ import io.patchbay.api.session.WampException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Classifies MQTT client exceptions as retriable or permanent. */
+/** Translates MQTT client exceptions to send results and descriptions. */
 final class MqttErrorClassifier {
     private static final int RESPONSE_TIMEOUT_S = 25;
 
     private MqttErrorClassifier() {}
 
-    static SendResult classify(Throwable failure) {
+    static SendResult.Failure classify(String topic, Throwable failure) {
         Throwable cause = unwrap(failure);
-        return isPermanent(cause)
+        if (cause instanceof MqttRejectedException rejection) {
+            return new SendResult.Failure(
+                    rejection.kind(), "topic " + topic + ": " + describe(cause), Duration.ZERO);
+        }
+        return cause instanceof IllegalArgumentException
                 ? SendResult.rejected(describe(cause))
-                : SendResult.retry(describe(cause));
+                : SendResult.unavailable(describe(cause));
     }
 
-    /** Returns whether the failure would recur on a retry. */
-    private static boolean isPermanent(Throwable cause) {
-        return cause instanceof IllegalArgumentException
-                || (cause instanceof MqttRejectedException rejection && rejection.isPermanent());
+    /** Returns whether only this message has failed, and the broker has not published it. */
+    static boolean isDeclined(SendResult.Failure failure) {
+        return failure.kind() == SendResult.Kind.REJECTED
+                || failure.kind() == SendResult.Kind.REFUSED;
     }
 
     /** Returns a description of the failure for logs and status output. */

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.mqtt;
 
-import java.util.Set;
+import io.patchbay.api.bridge.SendResult;
 
 /** Indicates that the broker rejected a message or subscription. Carries an MQTT 5 reason code. */
 final class MqttRejectedException extends Exception {
@@ -8,13 +8,6 @@ final class MqttRejectedException extends Exception {
 
     private static final long serialVersionUID = 1;
     private static final int MAX_REASON_CODE = 0xFF;
-
-    /**
-     * Unspecified error, implementation specific error, packet identifier in use, packet identifier
-     * not found, and quota exceeded.
-     */
-    private static final Set<Integer> TRANSIENT_REASON_CODES =
-            Set.of(UNSPECIFIED, 0x83, 0x91, 0x92, 0x97);
 
     private final int reasonCode;
 
@@ -27,8 +20,16 @@ final class MqttRejectedException extends Exception {
         return reasonCode >= UNSPECIFIED && reasonCode <= MAX_REASON_CODE;
     }
 
-    /** Returns whether the rejection would recur on a retry. */
-    boolean isPermanent() {
-        return !TRANSIENT_REASON_CODES.contains(reasonCode);
+    /** Returns what the reason code says about a message. */
+    SendResult.Kind kind() {
+        return switch (reasonCode) {
+            // Implementation specific error, packet identifier in use or not found
+            case UNSPECIFIED, 0x83, 0x91, 0x92 -> SendResult.Kind.RETRIABLE;
+            // Not authorized, topic name not accepted
+            case 0x87, 0x90 -> SendResult.Kind.REFUSED;
+            // Rate too high, quota exceeded. Some subscribers may have received the message.
+            case 0x96, 0x97 -> SendResult.Kind.UNAVAILABLE;
+            default -> SendResult.Kind.REJECTED;
+        };
     }
 }

@@ -16,11 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
  * Publishes the records of one mapping. To preserve order, a connection is discarded with all
- * in-flight records on its first retriable failure and replaced when the bridge retries.
+ * in-flight records on its first retriable failure and replaced for the next batch.
  *
  * <p>A broker may refuse a message by closing the connection, which is the only way in MQTT 3.1.1.
  * A record that was in flight on several lost connections is therefore sent alone. It is rejected
@@ -44,10 +45,13 @@ final class MqttSink implements Sink {
     /** The number of connections lost with a record in flight, by record ID. */
     private final Map<String, Integer> failureCounts = new ConcurrentHashMap<>();
 
+    private final OrderingBarrier barrier = new OrderingBarrier();
     private PublishSession session;
+    private boolean isInBatch;
 
     /** A connection that is used until its first retriable failure. */
-    private record PublishSession(PahoConnection connection, OrderingBarrier barrier) {}
+    private record PublishSession(
+            PahoConnection connection, AtomicReference<SendResult.@Nullable Failure> failure) {}
 
     /**
      * Blocks until connected to the broker.
@@ -65,7 +69,7 @@ final class MqttSink implements Sink {
     private PublishSession connect() throws IOException, InterruptedException {
         CompletableFuture<PahoConnection> opened = opener.open();
         try {
-            return new PublishSession(MqttErrorClassifier.await(opened), new OrderingBarrier());
+            return new PublishSession(MqttErrorClassifier.await(opened), new AtomicReference<>());
         } catch (IOException | InterruptedException e) {
             opened.cancel(false);
             opened.thenAccept(PahoConnection::disconnect);
@@ -73,27 +77,35 @@ final class MqttSink implements Sink {
         }
     }
 
-    /** Replaces the connection. On failure, later records fail until this one is retried. */
-    private void reconnect(BridgeRecord record) throws InterruptedException {
+    /** Replaces the connection. On failure, the rest of the batch fails. */
+    private void reconnect() throws InterruptedException {
         try {
             session = connect();
         } catch (IOException e) {
-            session = new PublishSession(session.connection(), new OrderingBarrier());
-            session.barrier().trip(record, new SendResult.Retry(String.valueOf(e.getMessage())));
+            session.failure().set(SendResult.unavailable(String.valueOf(e.getMessage())));
         }
     }
 
     @Override
     public CompletionStage<SendResult> send(BridgeRecord record) {
+        // Before reconnecting, which can take longer than the barrier holds a key between batches.
+        SendResult earlierFailure = barrier.failIfTripped(record);
+        if (earlierFailure != null) {
+            return CompletableFuture.completedStage(earlierFailure);
+        }
         try {
-            if (session.barrier().hasFailed(record)) {
+            if (!isInBatch && session.failure().get() != null) {
                 inFlight.await(DRAIN_TIMEOUT);
-                reconnect(record);
+                reconnect();
             }
+            isInBatch = true;
             boolean isAlone = isSuspect(record) && drain();
-            SendResult earlierFailure = session.barrier().failIfTripped(record);
+            earlierFailure = session.failure().get();
+            if (earlierFailure == null) {
+                earlierFailure = barrier.failIfTripped(record);
+            }
             if (earlierFailure != null) {
-                return CompletableFuture.completedStage(earlierFailure);
+                return CompletableFuture.completedStage(barrier.onResult(record, earlierFailure));
             }
             if (isAlone) {
                 return CompletableFuture.completedStage(sendAlone(record));
@@ -116,23 +128,23 @@ final class MqttSink implements Sink {
 
     /** Waits for the records in flight and returns whether all have completed. */
     private boolean drain() {
-        flush();
+        session.connection().flush();
         return inFlight.await(DRAIN_TIMEOUT) == 0;
     }
 
     private SendResult sendAlone(BridgeRecord record) throws InterruptedException {
         for (int attempt = 0; attempt < ISOLATED_ATTEMPTS; attempt++) {
             CompletionStage<Void> sent = publish(record);
-            flush();
+            session.connection().flush();
             Throwable failure = MqttErrorClassifier.awaitFailure(sent);
             if (failure == null || !session.connection().mayBeRefusal(failure)) {
                 return onCompleted(session, record, failure);
             }
             session.connection().disconnect();
-            reconnect(record);
-            SendResult unreachable = session.barrier().failIfTripped(record);
+            reconnect();
+            SendResult unreachable = session.failure().get();
             if (unreachable != null) {
-                return unreachable;
+                return barrier.onResult(record, unreachable);
             }
         }
         failureCounts.remove(record.id());
@@ -163,8 +175,9 @@ final class MqttSink implements Sink {
                         (done, failure) -> {
                             // After other failures, the broker may have received the message.
                             if (failure != null
-                                    && MqttErrorClassifier.classify(failure)
-                                            instanceof SendResult.Rejected) {
+                                    && MqttErrorClassifier.isDeclined(
+                                            MqttErrorClassifier.classify(
+                                                    record.topic(), failure))) {
                                 expected.forEach(cache::remove);
                             }
                         });
@@ -173,13 +186,17 @@ final class MqttSink implements Sink {
     private SendResult onCompleted(
             PublishSession used, BridgeRecord record, @Nullable Throwable failure) {
         SendResult result =
-                failure == null ? SendResult.ACCEPTED : MqttErrorClassifier.classify(failure);
-        if (result instanceof SendResult.Retry retry) {
+                failure == null
+                        ? SendResult.ACCEPTED
+                        : MqttErrorClassifier.classify(record.topic(), failure);
+        barrier.onResult(record, result);
+        if (result instanceof SendResult.Failure failed
+                && !MqttErrorClassifier.isDeclined(failed)) {
             if (failureCounts.size() >= MAX_TRACKED_RECORDS) {
                 failureCounts.clear();
             }
             failureCounts.merge(record.id(), 1, Integer::sum);
-            if (used.barrier().trip(record, retry)) {
+            if (used.failure().compareAndSet(null, SendResult.unavailable(failed.cause()))) {
                 used.connection().disconnect();
             }
         } else if (!failureCounts.isEmpty()) {
@@ -209,6 +226,8 @@ final class MqttSink implements Sink {
     @Override
     public void flush() {
         session.connection().flush();
+        isInBatch = false;
+        barrier.endBatch();
     }
 
     @Override

@@ -54,7 +54,7 @@ final class ReplySender implements AutoCloseable {
                 pendingBytes.getAndAdd(size) < MAX_PENDING_BYTES
                         ? enqueue(connection, message)
                         : CompletableFuture.completedStage(
-                                SendResult.retry("the reply queue is full"));
+                                SendResult.unavailable("the reply queue is full"));
         return result.whenComplete((outcome, failure) -> pendingBytes.addAndGet(-size));
     }
 
@@ -73,9 +73,11 @@ final class ReplySender implements AutoCloseable {
                             (done, failure) ->
                                     failure == null
                                             ? SendResult.ACCEPTED
-                                            : MqttErrorClassifier.classify(failure));
+                                            : MqttErrorClassifier.classify(
+                                                    message.topic(), failure));
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedStage(SendResult.retry("the mapping has stopped"));
+            return CompletableFuture.completedStage(
+                    SendResult.unavailable("the mapping has stopped"));
         }
     }
 

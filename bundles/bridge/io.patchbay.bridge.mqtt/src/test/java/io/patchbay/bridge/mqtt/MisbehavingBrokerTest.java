@@ -77,7 +77,7 @@ class MisbehavingBrokerTest {
                 Sink sink = connection.sink("out", ConfigReader.of(Map.of()))) {
             assertThat(send(sink))
                     .isEqualTo(
-                            SendResult.retry(
+                            SendResult.unavailable(
                                     "timed out waiting for acknowledgements from the MQTT broker"));
         }
     }
@@ -88,7 +88,8 @@ class MisbehavingBrokerTest {
         try (BrokerConnection connection = connect();
                 Sink sink = connection.sink("out", ConfigReader.of(Map.of()))) {
             for (int attempt = 0; attempt < 3; attempt++) {
-                assertThat(send(sink)).isInstanceOf(SendResult.Retry.class);
+                assertThat(send(sink))
+                        .hasFieldOrPropertyWithValue("kind", SendResult.Kind.UNAVAILABLE);
             }
         }
     }

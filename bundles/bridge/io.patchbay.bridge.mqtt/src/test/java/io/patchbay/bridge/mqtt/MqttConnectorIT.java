@@ -478,14 +478,15 @@ class MqttConnectorIT {
     void rejectsInvalidRecordsAndContinues() throws Exception {
         try (BrokerConnection connection = connect(Kind.ARTEMIS);
                 Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
-            assertThat(send(sink, record("a/+/b", "x"))).isInstanceOf(SendResult.Rejected.class);
+            assertThat(send(sink, record("a/+/b", "x")))
+                    .hasFieldOrPropertyWithValue("kind", SendResult.Kind.REJECTED);
             assertThat(send(sink, record("a\u0001b", "x")))
                     .isEqualTo(
                             SendResult.rejected(
                                     "'topic' contains U+0001, which MQTT does not allow"));
             assertThat(send(sink, record("a/b", "x", "qos", 7L)))
                     .isInstanceOfSatisfying(
-                            SendResult.Rejected.class,
+                            SendResult.Failure.class,
                             result ->
                                     assertThat(result.cause())
                                             .contains("/action/options/qos", "7"));
@@ -871,7 +872,7 @@ class MqttConnectorIT {
         for (int i = 0; i < records.size(); i++) {
             SendResult result = results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
             if (!result.equals(SendResult.ACCEPTED)) {
-                (result instanceof SendResult.Retry ? failed : rejected).add(records.get(i));
+                (isTransient(result) ? failed : rejected).add(records.get(i));
             }
         }
         return failed;
@@ -886,7 +887,7 @@ class MqttConnectorIT {
                             sink.flush();
                             return future.toCompletableFuture().get(1, TimeUnit.MINUTES);
                         },
-                        result -> !(result instanceof SendResult.Retry));
+                        result -> !isTransient(result));
     }
 
     private static String uniqueTopic() {
@@ -922,5 +923,11 @@ class MqttConnectorIT {
             map.put((String) entries[i], entries[i + 1]);
         }
         return map;
+    }
+
+    private static boolean isTransient(SendResult result) {
+        return result instanceof SendResult.Failure failure
+                && failure.kind() != SendResult.Kind.REJECTED
+                && failure.kind() != SendResult.Kind.REFUSED;
     }
 }

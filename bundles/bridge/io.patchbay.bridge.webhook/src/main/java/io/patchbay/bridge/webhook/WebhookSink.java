@@ -25,13 +25,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.crypto.Mac;
 
 /**
- * Sends the records of one mapping, and decides from the status whether a failure concerns the
- * event, the mapping or the whole link.
+ * Sends the records of one mapping, and translates each response to a {@link SendResult}.
  *
  * <p>A receiver can deduplicate requests by {@code x-event-id} and authenticate them by {@code
  * x-signature}, which is {@code sha256=} followed by the hex-encoded HMAC-SHA256 of {@code
@@ -43,35 +41,16 @@ final class WebhookSink implements Sink {
 
     private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
 
-    /** The statuses other than redirects that reject a URL, method or content type. */
+    /** The statuses other than redirects that refuse a credential, URL, method or content type. */
     private static final Set<Integer> ENDPOINT_STATUSES =
-            Set.of(402, 403, 404, 405, 406, 410, 415, 421, 426);
-
-    /**
-     * An event that chooses its own endpoint is to blame if that is refused, or else any publisher
-     * could stop the mapping. This many refusals in a row point to the server, though.
-     */
-    private static final int MAX_CONSECUTIVE_REFUSALS = 10;
+            Set.of(401, 402, 403, 404, 405, 406, 407, 410, 415, 421, 426);
 
     private final WebhookConnector.Link link;
     private final String method;
-    private final Pause blockage = new Pause();
-    private final AtomicInteger consecutiveRefusals = new AtomicInteger();
-    private volatile boolean hasFixedTopic;
 
     WebhookSink(WebhookConnector.Link link, String method) {
         this.link = link;
         this.method = method;
-    }
-
-    @Override
-    public void useFixedTopic() {
-        hasFixedTopic = true;
-    }
-
-    /** Returns whether the record goes where all others of the mapping go. */
-    private boolean hasFixedEndpoint(BridgeRecord record) {
-        return (hasFixedTopic || record.topic().startsWith(FRAGMENT)) && record.options().isEmpty();
     }
 
     @Override
@@ -80,19 +59,12 @@ final class WebhookSink implements Sink {
         CompletionStage<SendResult> result = completedStage(SendResult.retry("not sent"));
         try {
             // A response may have started a pause while this thread waited for the permit.
-            Optional<SendResult> paused = currentPause(record);
+            Optional<SendResult> paused = link.throttle().remaining().map(WebhookSink::throttled);
             result = paused.isPresent() ? completedStage(paused.get()) : exchange(record);
             return result;
         } finally {
             result.whenComplete((done, failure) -> link.permits().release());
         }
-    }
-
-    private Optional<SendResult> currentPause(BridgeRecord record) {
-        return blockage.remaining()
-                .filter(pause -> hasFixedEndpoint(record))
-                .map(pause -> SendResult.blocked(pause.cause(), pause.delay()))
-                .or(() -> link.throttle().remaining().map(WebhookSink::throttled));
     }
 
     private static SendResult throttled(Pause.Remaining pause) {
@@ -105,7 +77,7 @@ final class WebhookSink implements Sink {
                     .sendDiscardingBody(toRequest(record))
                     .handle(
                             (response, failure) ->
-                                    failure == null ? toResult(record, response) : retry(failure));
+                                    failure == null ? toResult(response) : toFailure(failure));
         } catch (IllegalArgumentException e) {
             return completedStage(
                     SendResult.rejected("cannot build the webhook request: " + e.getMessage()));
@@ -162,17 +134,23 @@ final class WebhookSink implements Sink {
         return "sha256=" + HexFormat.of().formatHex(mac.doFinal(body));
     }
 
-    private static SendResult retry(Throwable failure) {
-        return SendResult.retry(
-                "the webhook request failed: " + OutboundException.of(failure).getMessage());
+    private static SendResult toFailure(Throwable failure) {
+        OutboundException exception = OutboundException.of(failure);
+        String cause = "the webhook request failed: " + exception.getMessage();
+        if (exception.isUnsent()) {
+            return SendResult.unavailable(cause);
+        }
+        return switch (exception.reason()) {
+            case TIMEOUT -> SendResult.timedOut(cause);
+            case CLOSED, TOO_LARGE, WRONG_PROTOCOL -> SendResult.retry(cause);
+            default -> SendResult.unavailable(cause);
+        };
     }
 
-    private SendResult toResult(BridgeRecord record, HttpResponse response) {
+    private SendResult toResult(HttpResponse response) {
         int status = response.status();
         String cause = "the server returned HTTP status " + status;
         if (status / 100 == 2) {
-            consecutiveRefusals.set(0);
-            blockage.resetBackoff();
             link.throttle().resetBackoff();
             return SendResult.ACCEPTED;
         }
@@ -183,23 +161,17 @@ final class WebhookSink implements Sink {
                             .orElseGet(() -> link.throttle().start(cause)));
         }
         if (status / 100 == 5 || status == 408 || status == 425) {
-            // The server may have processed the event, so this counts as an attempt.
+            // The server may have processed the event, so the result is not THROTTLED.
             retryAfter(response).ifPresent(delay -> link.throttle().extend(cause, delay));
-            return SendResult.retry(cause);
+            return switch (status) {
+                case 503 -> SendResult.unavailable(cause);
+                case 408, 504 -> SendResult.timedOut(cause);
+                default -> SendResult.retry(cause);
+            };
         }
-        return concernsEndpoint(record, status)
-                ? SendResult.blocked(cause, blockage.start(cause).delay())
+        return status / 100 == 3 || ENDPOINT_STATUSES.contains(status)
+                ? SendResult.refused(cause)
                 : SendResult.rejected(cause);
-    }
-
-    private boolean concernsEndpoint(BridgeRecord record, int status) {
-        if (status == 401 || status == 407) {
-            return true;
-        }
-        boolean isRefusal = status / 100 == 3 || ENDPOINT_STATUSES.contains(status);
-        return isRefusal
-                && (hasFixedEndpoint(record)
-                        || consecutiveRefusals.incrementAndGet() >= MAX_CONSECUTIVE_REFUSALS);
     }
 
     /** Parses seconds or a date (RFC 9110 section 10.2.3). Ignores a time that is not ahead. */

@@ -103,10 +103,7 @@ class WebhookConnectorTest {
     }
 
     private static String kind(SendResult result) {
-        if (result instanceof SendResult.Paused paused) {
-            return paused.needsOperator() ? "Blocked" : "Throttled";
-        }
-        return result.getClass().getSimpleName();
+        return result instanceof SendResult.Failure failure ? failure.kind().name() : "ACCEPTED";
     }
 
     private static BridgeRecord record(String topic) {
@@ -151,41 +148,25 @@ class WebhookConnectorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "204, Accepted, Accepted",
-        "308, Blocked, Rejected",
-        "400, Rejected, Rejected",
-        "401, Blocked, Blocked",
-        "403, Blocked, Rejected",
-        "404, Blocked, Rejected",
-        "408, Retry, Retry",
-        "413, Rejected, Rejected",
-        "422, Rejected, Rejected",
-        "429, Throttled, Throttled",
-        "503, Retry, Retry"
+        "204, ACCEPTED",
+        "308, REFUSED",
+        "400, REJECTED",
+        "401, REFUSED",
+        "403, REFUSED",
+        "404, REFUSED",
+        "408, TIMED_OUT",
+        "413, REJECTED",
+        "422, REJECTED",
+        "429, THROTTLED",
+        "500, RETRIABLE",
+        "502, RETRIABLE",
+        "503, UNAVAILABLE",
+        "504, TIMED_OUT"
     })
-    void mapsHttpStatusToSendResult(int responseStatus, String fixedPath, String pathFromEvent)
-            throws Exception {
+    void mapsHttpStatusToSendResult(int responseStatus, String expected) throws Exception {
         status = responseStatus;
-        Sink fixed = sink();
-        fixed.useFixedTopic();
 
-        assertThat(kind(send(fixed, record("orders")))).isEqualTo(fixedPath);
-        assertThat(kind(send(record("orders")))).isEqualTo(pathFromEvent);
-    }
-
-    @Test
-    void stopsRejectingOnceEveryPathIsRefusedButKeepsTryingOthers() throws Exception {
-        Sink sink = sink();
-        status = 404;
-        for (int i = 1; i < 10; i++) {
-            assertThat(kind(send(sink, record("tenants/" + i)))).isEqualTo("Rejected");
-        }
-        assertThat(kind(send(sink, record("tenants/10")))).isEqualTo("Blocked");
-
-        status = 204;
-        assertThat(kind(send(sink, record("tenants/known")))).isEqualTo("Accepted");
-        status = 404;
-        assertThat(kind(send(sink, record("tenants/10")))).isEqualTo("Rejected");
+        assertThat(kind(send(record("orders")))).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -197,7 +178,7 @@ class WebhookConnectorTest {
         retryAfter = header;
         send(record("orders"));
 
-        var paused = (SendResult.Paused) send(record("of-another-mapping"));
+        var paused = (SendResult.Failure) send(record("of-another-mapping"));
 
         assertThat(paused.delay()).isBetween(Duration.ofMinutes(50), Duration.ofHours(1));
         assertThat(received).hasSize(1);
@@ -208,7 +189,7 @@ class WebhookConnectorTest {
         var record =
                 new BridgeRecord("1", "t", null, List.of(), null, null, 0, Dict.of("method", 7L));
 
-        assertThat(send(record)).isInstanceOf(SendResult.Rejected.class);
+        assertThat(kind(send(record))).isEqualTo("REJECTED");
     }
 
     @Test
@@ -252,7 +233,7 @@ class WebhookConnectorTest {
     void retriesWhenServerIsUnreachable() throws Exception {
         server.stop(0);
 
-        assertThat(send(record("orders"))).isInstanceOf(SendResult.Retry.class);
+        assertThat(kind(send(record("orders")))).isEqualTo("UNAVAILABLE");
     }
 
     /** Simulates a server that loses power in the middle of a response. */
@@ -273,17 +254,16 @@ class WebhookConnectorTest {
         try (BrokerConnection connection = connector.open("shop", settings);
                 Sink sink = connection.sink("test", ConfigReader.of(Map.of()))) {
             for (int i = 0; i < 3; i++) {
-                assertThat(sink.send(record("orders")).toCompletableFuture().get())
-                        .isInstanceOf(SendResult.Retry.class);
+                assertThat(kind(send(sink, record("orders")))).isEqualTo("TIMED_OUT");
             }
         }
     }
 
     @Test
     void rejectsDotSegmentAndInjectedHeader() throws Exception {
-        assertThat(kind(send(record("a/../b")))).isEqualTo("Rejected");
+        assertThat(kind(send(record("a/../b")))).isEqualTo("REJECTED");
         assertThat(kind(send(record("a", RecordHeader.of("x", "1\r\ny: 2")))))
-                .isEqualTo("Rejected");
+                .isEqualTo("REJECTED");
         assertThat(received).isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.patchbay.bridge.webhook;
 
-import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.patchbay.api.bridge.BridgeConnector;
@@ -48,7 +47,7 @@ class WebhookContractTest extends ConnectorContract {
 
     @Override
     protected Map<String, Object> unavailableSettings() {
-        server.createContext("/", HttpExchange::close);
+        server.stop(0);
         return settings();
     }
 

@@ -19,11 +19,11 @@ import io.patchbay.support.spec.SpecRepository;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -238,16 +238,25 @@ public final class BridgeSpecRepository {
     }
 
     /**
-     * Returns the mappings that this node must run. These include the outlines of those that it cannot load, because it would otherwise acknowledge their events without queuing them.
+     * Returns the mappings that this node must run. These include the outlines of those that it
+     * cannot load, because it would otherwise acknowledge their events without queuing them.
      */
     public synchronized Collection<MappingSpec> mappingsToRun() {
         var specs = new ArrayList<MappingSpec>();
         Map<String, String> linkErrors = links.errors();
         for (MappingSpec spec : mappings()) {
             String error = linkErrors.get(spec.link());
-            specs.add(error == null ? spec : spec.withLoadError("link " + spec.link() + " is quarantined: " + error));
+            specs.add(
+                    error == null
+                            ? spec
+                            : spec.withLoadError(
+                                    "link " + spec.link() + " is quarantined: " + error));
         }
-        mappingErrors().forEach((name, error) -> outlines.find(name).ifPresent(it -> specs.add(it.withLoadError(error))));
+        mappingErrors()
+                .forEach(
+                        (name, error) ->
+                                outlines.find(name)
+                                        .ifPresent(it -> specs.add(it.withLoadError(error))));
         return specs;
     }
 

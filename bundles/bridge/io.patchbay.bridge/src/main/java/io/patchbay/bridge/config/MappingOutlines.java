@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * cannot be loaded. Not thread-safe.
  */
 final class MappingOutlines {
-    private static final List<String> SETTINGS = List.of("bridge", "delivery", "queue", "dead_letters");
+    private static final List<String> SETTINGS =
+            List.of("bridge", "delivery", "queue", "dead_letters");
 
     private final Map<String, MappingSpec> outlines = new HashMap<>();
 
@@ -51,13 +52,16 @@ final class MappingOutlines {
 
     void update(SpecRepository<MappingSpec> mappings) {
         mappings.all().forEach((name, spec) -> update(name, spec.json()));
-        mappings.errors().keySet().forEach(name -> update(name, mappings.storedDocuments().get(name)));
+        mappings.errors()
+                .keySet()
+                .forEach(name -> update(name, mappings.storedDocuments().get(name)));
     }
 
     /** Takes the readable parts of a document, and keeps the previous values of the others. */
     private void update(String name, @Nullable Object document) {
         Map<String, Object> json = JsonValues.toMap(document);
-        Map<String, Object> previous = find(name).map(MappingSpec::json).orElse(Map.of("bridge", "unknown"));
+        Map<String, Object> previous =
+                find(name).map(MappingSpec::json).orElse(Map.of("bridge", "unknown"));
         Stream.of(json, previous)
                 .flatMap(settings -> read(name, json, settings).stream())
                 .findFirst()
@@ -65,7 +69,8 @@ final class MappingOutlines {
     }
 
     /** Combines the realm and topic of one document with the settings of another. */
-    private static Optional<MappingSpec> read(String name, Map<String, Object> document, Map<String, Object> settings) {
+    private static Optional<MappingSpec> read(
+            String name, Map<String, Object> document, Map<String, Object> settings) {
         var json = new HashMap<>(settings);
         json.keySet().retainAll(SETTINGS);
         json.put("name", name);
@@ -78,7 +83,8 @@ final class MappingOutlines {
         }
         try {
             ConfigReader reader = ConfigReader.of("mapping " + name, json);
-            return Optional.of(Quarantine.attempt(() -> MappingSpec.read(reader, UnknownKeyPolicy.WARN)));
+            return Optional.of(
+                    Quarantine.attempt(() -> MappingSpec.read(reader, UnknownKeyPolicy.WARN)));
         } catch (ConfigException e) {
             return Optional.empty();
         }

@@ -175,6 +175,10 @@ public final class InboundConverter {
         return keyEncoding;
     }
 
+    public boolean isCall() {
+        return isCall;
+    }
+
     public String mappingName() {
         return mappingName;
     }

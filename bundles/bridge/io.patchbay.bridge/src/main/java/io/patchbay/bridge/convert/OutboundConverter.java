@@ -18,7 +18,6 @@ import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
@@ -46,7 +45,6 @@ public final class OutboundConverter {
     private final boolean writesTombstones;
     private final @Nullable Template filter;
     private final @Nullable Template topic;
-    private final boolean hasFixedTopic;
     private final Template key;
     private final Template value;
     private final Template headers;
@@ -75,10 +73,6 @@ public final class OutboundConverter {
                 action.has("topic")
                         ? expressions.compile(action.getString("topic"), "/action/topic")
                         : null;
-        hasFixedTopic =
-                topic == null
-                        ? spec.match() != null && spec.match().policy() == MatchPolicy.EXACT
-                        : topic.isConstant();
         key = expressions.compile(action.value("key"), "/action/key");
         Object valueTemplate = action.has("value") ? action.value("value") : "{{event}}";
         value = expressions.compile(valueTemplate, "/action/value");
@@ -154,11 +148,6 @@ public final class OutboundConverter {
         return expressions.compile(dynamic, "/action/options");
     }
 
-    /** Returns whether all records go to the same topic. */
-    public boolean hasFixedTopic() {
-        return hasFixedTopic;
-    }
-
     /** Returns the options that do not depend on the event. */
     public ConfigReader constantOptions() {
         return ConfigReader.of(constantOptions);
@@ -166,9 +155,19 @@ public final class OutboundConverter {
 
     /** Converts an event, or returns {@code null} if the filter or loop detection discards it. */
     public @Nullable BridgeRecord convert(String id, QueuedEvent event) throws ConversionException {
+        return convert(id, event, true);
+    }
+
+    /** Like {@link #convert}, but counts nothing, because the event will be converted again. */
+    public @Nullable BridgeRecord preview(String id, QueuedEvent event) throws ConversionException {
+        return convert(id, event, false);
+    }
+
+    private @Nullable BridgeRecord convert(String id, QueuedEvent event, boolean isCounted)
+            throws ConversionException {
         var memory = ConversionMemory.outbound();
         try (memory) {
-            return convert(id, event, memory.newBudget(), memory.newOutputBudget());
+            return convert(id, event, isCounted, memory.newBudget(), memory.newOutputBudget());
         } catch (ConversionException e) {
             memory.throwIfRefused();
             throw e;
@@ -176,17 +175,21 @@ public final class OutboundConverter {
     }
 
     private @Nullable BridgeRecord convert(
-            String id, QueuedEvent event, DecodeBudget budget, DecodeBudget output)
+            String id,
+            QueuedEvent event,
+            boolean isCounted,
+            DecodeBudget budget,
+            DecodeBudget output)
             throws ConversionException {
         try {
             Map<String, Object> scope = Map.of(EVENT, templateFields(event, budget));
             if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
-                context.stats().filtered.increment();
+                context.stats().filtered.add(isCounted ? 1 : 0);
                 return null;
             }
             String targetTopic = targetTopic(event, scope, output);
             if (context.loopDetector().isLoop(event.details(), targetTopic)) {
-                context.stats().looped.increment();
+                context.stats().looped.add(isCounted ? 1 : 0);
                 return null;
             }
             Object keyValue = evaluateOutput(key, scope, output);

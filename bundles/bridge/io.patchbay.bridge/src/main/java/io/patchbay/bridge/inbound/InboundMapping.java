@@ -9,6 +9,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Identity;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.convert.InboundConverter;
+import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
@@ -299,6 +300,19 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
                         activePublishers.stream().map(InboundPublisher::currentError),
                         activeSources.stream().flatMap(source -> source.currentError().stream()))
                 .filter(error -> !error.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    protected Stream<Stall> stalls() {
+        return activePublishers.stream().flatMap(publisher -> Stream.ofNullable(publisher.stall()));
+    }
+
+    @Override
+    protected String partialInputError() {
+        return activeSources.stream()
+                .flatMap(source -> source.partialError().stream())
                 .findFirst()
                 .orElse("");
     }

@@ -2,13 +2,17 @@ package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
+import io.patchbay.bridge.delivery.Delivery;
+import io.patchbay.bridge.delivery.DeliveryWindow;
+import io.patchbay.bridge.delivery.OrderingKey;
+import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
-import io.patchbay.bridge.outbound.KeyedSendQueue;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.ConversionMemory;
@@ -25,19 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -47,9 +47,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Publishes the records of a source to a realm in order per topic and key, and retries them
- * according to the delivery policy. Thread-safe. Conversion and disk writes run on a dedicated
- * thread.
+ * Publishes the records of a source to a realm as its {@link DeliveryWindow} hands them out.
+ * Thread-safe. Conversion and disk writes run on a dedicated thread.
  *
  * <p>Publications are pipelined in the order of arrival. When the router refuses one, it skips the
  * later ones with the same key, and all of them are retried in order. Calls are sequential per key.
@@ -63,9 +62,6 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     /** Timeout for replaying one dead letter. */
     private static final int REPLAY_TIMEOUT_S = 10;
-
-    /** The number of retries after application errors, if the mapping has no retry limit. */
-    private static final int APPLICATION_RETRY_LIMIT = 10;
 
     /** How long buffered records are still published after {@link #close}. */
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -104,13 +100,10 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private volatile String pauseCause = "";
     private volatile long lastResultNanos;
     private volatile boolean isAwaitingResults;
+    private volatile int maxWaitingRecords;
 
     // The remaining fields are confined to the thread.
-    private final Map<KeyedSendQueue.Key, KeyedQueue> queues = new HashMap<>();
-    private final Deque<KeyedQueue> readyQueues = new ArrayDeque<>();
-    private final PriorityQueue<KeyedQueue> retrySchedule =
-            new PriorityQueue<>((a, b) -> Long.signum(a.retryAtNanos - b.retryAtNanos));
-    private final Set<PendingRecord> inFlight = new HashSet<>();
+    private final DeliveryWindow<PendingRecord> window;
     private final List<PendingRecord> unstoredDeadLetters = new ArrayList<>();
     private final BufferAccount requestMemory =
             new BufferAccount("the requests of an inbound mapping");
@@ -118,33 +111,45 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private long resumeAtNanos = System.nanoTime();
     private int consecutivePauses;
 
-    /** The pending records of one topic and key. */
-    private static final class KeyedQueue {
-        final KeyedSendQueue.Key key;
+    private record Completion(Delivery<PendingRecord> delivery, @Nullable Throwable failure) {}
 
-        /** The records that are not in flight, oldest first. */
-        final Queue<PendingRecord> waiting =
-                new PriorityQueue<>(1, (a, b) -> Long.compare(a.sequence, b.sequence));
-
-        int inFlight;
-        int maxInFlight = Integer.MAX_VALUE;
-        boolean isReady;
-        long retryAtNanos;
-
-        /** Set on the session's thread when a request fails, and cleared when the retry is due. */
-        volatile boolean isBlocked;
-
-        KeyedQueue(KeyedSendQueue.Key key) {
-            this.key = key;
+    private final class WindowOwner implements DeliveryWindow.Owner<PendingRecord> {
+        @Override
+        public void onDelivered(PendingRecord pending) {
+            stats.deliveryDurations.record(System.nanoTime() - pending.arrivalNanos);
+            stats.delivered.increment();
+            complete(pending);
         }
 
-        boolean canSend() {
-            return !isBlocked && inFlight < maxInFlight && !waiting.isEmpty();
+        @Override
+        public void onDeadLetter(PendingRecord pending, String cause) {
+            deadLetter(pending, cause);
+        }
+
+        @Override
+        public void onDropped(PendingRecord pending) {
+            stats.droppedAtMostOnce.increment();
+            complete(pending);
+        }
+
+        @Override
+        public String destinationOf(PendingRecord pending) {
+            return ErrorMessages.shorten(
+                    pending.target == null
+                            ? "topic " + pending.record.topic()
+                            : (converter.isCall() ? "procedure " : "topic ") + pending.target);
+        }
+
+        @Override
+        public boolean isBufferFull() {
+            return buffer.isFull() && !buffer.isClosed() && arrivals.isEmpty();
+        }
+
+        @Override
+        public int maxWaitingRecords() {
+            return maxWaitingRecords;
         }
     }
-
-    private record Completion(
-            KeyedQueue queue, PendingRecord pending, @Nullable Throwable failure) {}
 
     /** Creates a publisher and starts its thread, which runs until the publisher is closed. */
     InboundPublisher(
@@ -160,12 +165,16 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         this.stats = stats;
         this.deadLetters = deadLetters;
         this.isRoutingReady = isRoutingReady;
+        this.window =
+                new DeliveryWindow<>(
+                        new WindowOwner(), policy, !converter.isCall(), stats, System::nanoTime);
         thread.start();
     }
 
     /** Sets the source to apply back-pressure to. It may already have delivered records. */
     void setSource(Source source) {
         buffer.setSource(source);
+        maxWaitingRecords = source.maxWaitingRecords();
     }
 
     @Override
@@ -245,13 +254,16 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private void run() {
         try {
             while (!isFinished()) {
-                boolean isBusy = processCompletions() | runDueRetries() | sendBatch();
+                if (buffer.isClosed()) {
+                    window.stopRetries();
+                }
+                boolean isBusy = processCompletions() | sendBatch();
                 storeDeadLetters();
-                isAwaitingResults = !inFlight.isEmpty();
+                isAwaitingResults = window.inFlight() > 0;
                 if (Thread.interrupted()) {
                     LOG.debug("Ignoring an interrupt, which would close the dead-letter files");
                 }
-                if (inFlight.size() >= LINGER_THRESHOLD && isBusy) {
+                if (window.inFlight() >= LINGER_THRESHOLD && isBusy) {
                     LockSupport.parkNanos(this, LINGER_NANOS);
                 } else if (!isBusy) {
                     awaitWork();
@@ -273,8 +285,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (!buffer.isClosed()) {
             return false;
         }
-        boolean canContinue = mayPublish() && !(arrivals.isEmpty() && readyQueues.isEmpty());
-        return (inFlight.isEmpty() && !canContinue)
+        boolean canContinue = mayPublish() && (canTakeArrival() || window.hasReadyRecords());
+        return (window.inFlight() == 0 && !canContinue)
                 || System.nanoTime() - closedAtNanos >= SETTLE_NANOS;
     }
 
@@ -287,17 +299,21 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private void awaitWork() {
         long now = System.nanoTime();
         long nanos = buffer.isClosed() ? POLL_NANOS : IDLE_NANOS;
-        if (!retrySchedule.isEmpty() && !buffer.isClosed()) {
-            nanos = Math.min(nanos, retrySchedule.element().retryAtNanos - now);
+        if (canSend()) {
+            nanos = Math.min(nanos, window.idleNanos());
         }
         if (!pauseCause.isEmpty()) {
             nanos = Math.min(nanos, Math.max(resumeAtNanos - now, LINGER_NANOS));
         }
         isParked = true;
-        if (completions.isEmpty() && (arrivals.isEmpty() || !canSend()) && !isFinished()) {
+        if (completions.isEmpty() && !(canTakeArrival() && canSend()) && !isFinished()) {
             LockSupport.parkNanos(this, nanos);
         }
         isParked = false;
+    }
+
+    private boolean canTakeArrival() {
+        return !arrivals.isEmpty() && !window.isFull();
     }
 
     private boolean canSend() {
@@ -308,11 +324,10 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private boolean sendBatch() {
         int count = 0;
         while (count < MAX_BATCH_SIZE && canSend()) {
-            KeyedQueue queue = readyQueues.poll();
-            if (queue != null) {
-                queue.isReady = false;
-                sendNext(queue);
-            } else if (!arrivals.isEmpty()) {
+            Delivery<PendingRecord> delivery = window.next();
+            if (delivery != null) {
+                attempt(delivery);
+            } else if (canTakeArrival()) {
                 enqueue(arrivals.remove());
             } else {
                 break;
@@ -327,65 +342,61 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             deadLetter(pending, pending.deadLetterCause);
             return;
         }
-        pending.sequence = nextSequence++;
-        KeyedQueue queue =
-                queues.computeIfAbsent(KeyedSendQueue.Key.of(pending.record), KeyedQueue::new);
-        queue.waiting.add(pending);
-        sendNext(queue);
+        window.add(OrderingKey.of(pending.record), nextSequence++, pending);
     }
 
-    private void sendNext(KeyedQueue queue) {
-        if (queue.canSend()) {
-            if (inFlight.isEmpty()) {
-                sessionTracker.reopenIfEnded(); // later, a record could overtake those that fail
-            }
-            Optional<LocalSession> session = sessionTracker.session();
-            if (!isRoutingReady.getAsBoolean()) {
-                pause("waiting for the router to start", POLL_NANOS);
-            } else if (session.isEmpty()) {
-                pause("realm " + converter.realm() + " does not exist", POLL_NANOS);
-            } else if (trySend(queue, queue.waiting.element(), session.get())) {
-                queue.waiting.remove();
-                resume();
-            }
+    private void attempt(Delivery<PendingRecord> delivery) {
+        if (window.inFlight() == 1) {
+            sessionTracker.reopenIfEnded(); // later, a record could overtake those that fail
+            lastResultNanos = System.nanoTime();
         }
-        update(queue);
+        Optional<LocalSession> session = sessionTracker.session();
+        if (!isRoutingReady.getAsBoolean()) {
+            pause("waiting for the router to start", POLL_NANOS);
+        } else if (session.isEmpty()) {
+            pause("realm " + converter.realm() + " does not exist", POLL_NANOS);
+        } else if (trySend(delivery, session.get())) {
+            resume();
+            return;
+        }
+        window.putBack(delivery);
     }
 
     /** Returns false if the environment has failed, so that the record must be retried. */
-    private boolean trySend(KeyedQueue queue, PendingRecord pending, LocalSession session) {
-        if (pending.done.isDone()) {
-            giveBack(pending, stopped()); // a replay that has timed out
+    private boolean trySend(Delivery<PendingRecord> delivery, LocalSession session) {
+        if (delivery.record().done.isDone()) {
+            window.remove(delivery);
+            giveBack(delivery.record(), stopped()); // a replay that has timed out
             return true;
         }
         try (var memory = ConversionMemory.inbound()) {
-            return convertAndSend(queue, pending, session, memory);
+            return convertAndSend(delivery, session, memory);
         }
     }
 
     private boolean convertAndSend(
-            KeyedQueue queue,
-            PendingRecord pending,
-            LocalSession session,
-            ConversionMemory memory) {
+            Delivery<PendingRecord> delivery, LocalSession session, ConversionMemory memory) {
+        PendingRecord pending = delivery.record();
         InboundConverter.Request request;
         try {
             synchronized (converter) {
                 request = converter.convert(pending.record, memory);
             }
         } catch (ConversionException | StackOverflowError e) {
-            deadLetter(pending, Objects.toString(e.getMessage(), TOO_DEEP));
+            String cause = ErrorMessages.shorten(Objects.toString(e.getMessage(), TOO_DEEP));
+            fail(delivery, SendResult.rejected(cause));
             return true;
         } catch (RuntimeException | LinkageError e) {
             pauseAfterFailure(ErrorMessages.describe(e));
             return false;
         }
         if (request == null) {
+            window.remove(delivery);
             complete(pending);
         } else if (isTooDeep(request.payload())) {
-            deadLetter(pending, TOO_DEEP);
+            fail(delivery, SendResult.rejected(TOO_DEEP));
         } else if (mayPublish()) {
-            memory.keepOverdraftUntil(send(queue, pending, request, session));
+            memory.keepOverdraftUntil(send(delivery, request, session));
         } else {
             return false; // the publisher was closed during a slow conversion
         }
@@ -414,40 +425,35 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     }
 
     private CompletionStage<?> send(
-            KeyedQueue queue,
-            PendingRecord pending,
+            Delivery<PendingRecord> delivery,
             InboundConverter.Request request,
             LocalSession session) {
-        if (inFlight.isEmpty()) {
-            lastResultNanos = System.nanoTime();
-        }
+        PendingRecord pending = delivery.record();
+        pending.target = request.target();
         pending.requestBytes = request.payload().heapSize() + request.options().heapSize();
         requestMemory.add(pending.requestBytes);
-        inFlight.add(pending);
-        queue.inFlight++;
-        queue.maxInFlight = request.isCall() ? 1 : queue.maxInFlight;
         CompletionStage<?> result =
                 request.isCall()
                         ? request.call(session)
                         : session.publishIf(
-                                () -> !queue.isBlocked && !hasEnded,
+                                () -> !delivery.isKeyHalted() && !hasEnded,
                                 request.target(),
                                 request.options(),
                                 request.payload());
-        return result.whenComplete((ignored, failure) -> onResult(queue, pending, failure));
+        return result.whenComplete((ignored, failure) -> onResult(delivery, failure));
     }
 
     /** Hands a result to the thread. Runs before the session routes the next publication. */
-    private void onResult(KeyedQueue queue, PendingRecord pending, @Nullable Throwable failure) {
+    private void onResult(Delivery<PendingRecord> delivery, @Nullable Throwable failure) {
         Throwable cause = failure == null ? null : ErrorMessages.unwrap(failure);
         if (cause instanceof WampException error
                 && error.payload().heapSize() > MAX_ERROR_PAYLOAD_BYTES) {
             cause = new WampException(error.error(), Payload.EMPTY);
         }
-        if (cause != null && FailureKind.of(cause) != FailureKind.PERMANENT) {
-            queue.isBlocked = true;
+        if (cause != null) {
+            delivery.haltKey();
         }
-        completions.add(new Completion(queue, pending, cause));
+        completions.add(new Completion(delivery, cause));
         wake();
     }
 
@@ -456,25 +462,14 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         Completion completion;
         while ((completion = completions.poll()) != null) {
             madeProgress = true;
-            KeyedQueue queue = completion.queue;
-            PendingRecord pending = completion.pending;
-            inFlight.remove(pending);
-            requestMemory.add(-pending.requestBytes);
-            queue.inFlight--;
+            Delivery<PendingRecord> delivery = completion.delivery;
+            requestMemory.add(-delivery.record().requestBytes);
             if (completion.failure == null) {
-                stats.deliveryDurations.record(System.nanoTime() - pending.arrivalNanos);
-                stats.delivered.increment();
-                stats.clearOngoingError();
-                complete(pending);
-                // After a retry, the pipeline grows by one with each result.
-                queue.maxInFlight = Math.max(queue.maxInFlight, queue.maxInFlight + 1);
+                window.succeed(delivery);
+            } else if (completion.failure instanceof CancellationException) {
+                window.putBack(delivery); // skipped, because its key was halted
             } else {
-                handleFailure(queue, pending, completion.failure);
-            }
-            if (queue.isBlocked && queue.inFlight == 0) {
-                scheduleRetry(queue);
-            } else {
-                update(queue);
+                fail(delivery, WampFailures.classify(completion.failure));
             }
         }
         if (madeProgress) {
@@ -483,63 +478,18 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         return madeProgress;
     }
 
-    private void handleFailure(KeyedQueue queue, PendingRecord pending, Throwable failure) {
-        FailureKind kind = FailureKind.of(failure);
-        String cause = ErrorMessages.describe(failure);
-        pending.failures += kind == FailureKind.SKIPPED ? 0 : 1;
-        pending.applicationFailures += kind == FailureKind.APPLICATION ? 1 : 0;
-        if (kind == FailureKind.SKIPPED) {
-            queue.waiting.add(pending);
-        } else if (kind == FailureKind.PERMANENT) {
-            deadLetter(pending, cause);
-        } else if (pending.isReplay) {
-            giveBack(pending, new IOException(cause));
-        } else if (!policy.isAtLeastOnce()) {
-            stats.recordDrop(cause);
-            stats.droppedAtMostOnce.increment();
-            complete(pending);
-        } else if (policy.retryLimit() > 0
-                ? pending.failures > policy.retryLimit()
-                : pending.applicationFailures > APPLICATION_RETRY_LIMIT) {
-            stats.clearOngoingError();
-            deadLetter(pending, "failed after " + pending.failures + " attempts: " + cause);
-        } else {
-            stats.recordRetry(cause);
-            queue.waiting.add(pending);
+    private void fail(Delivery<PendingRecord> delivery, SendResult.Failure failure) {
+        if (!delivery.record().isReplay) {
+            window.fail(delivery, failure);
+            return;
         }
-    }
-
-    /** Schedules a blocked queue, without a delay if its oldest record has not failed itself. */
-    private void scheduleRetry(KeyedQueue queue) {
-        int failures = queue.waiting.isEmpty() ? 0 : queue.waiting.element().failures;
-        queue.retryAtNanos =
-                System.nanoTime()
-                        + (failures == 0 ? 0 : policy.backoff().jitteredDelayNanos(failures));
-        retrySchedule.add(queue);
-    }
-
-    private boolean runDueRetries() {
-        boolean madeProgress = false;
-        while (!retrySchedule.isEmpty()
-                && !buffer.isClosed()
-                && retrySchedule.element().retryAtNanos - System.nanoTime() <= 0) {
-            KeyedQueue queue = retrySchedule.remove();
-            queue.isBlocked = false;
-            queue.maxInFlight = 1;
-            update(queue);
-            madeProgress = true;
-        }
-        return madeProgress;
-    }
-
-    /** Marks a queue as ready if it can send, or removes it if it is empty. */
-    private void update(KeyedQueue queue) {
-        if (queue.canSend() && !queue.isReady) {
-            queue.isReady = true;
-            readyQueues.add(queue);
-        } else if (queue.waiting.isEmpty() && queue.inFlight == 0 && !queue.isBlocked) {
-            queues.remove(queue.key, queue);
-        }
+        window.remove(delivery);
+        giveBack(
+                delivery.record(),
+                switch (failure.kind()) {
+                    case REJECTED, REFUSED -> new ReplayRejectedException(failure.cause());
+                    default -> new IOException(failure.cause());
+                });
     }
 
     /** Stops sending records of all keys because of a condition that no record has caused. */
@@ -562,13 +512,9 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     }
 
     private void deadLetter(PendingRecord pending, String cause) {
-        if (pending.isReplay) {
-            giveBack(pending, new ReplayRejectedException(cause));
-        } else {
-            pending.deadLetterCause = cause;
-            stats.recordError(cause);
-            unstoredDeadLetters.add(pending);
-        }
+        pending.deadLetterCause = cause;
+        stats.recordError(cause);
+        unstoredDeadLetters.add(pending);
     }
 
     private void storeDeadLetters() {
@@ -601,21 +547,22 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     }
 
     private void returnAll() {
-        var remaining = new HashSet<>(inFlight);
+        var remaining = new HashSet<>(window.close());
         remaining.addAll(unstoredDeadLetters);
-        queues.values().forEach(queue -> remaining.addAll(queue.waiting));
         remaining.addAll(arrivals);
         // A connector may keep this handler after the charges have been released.
-        queues.values().forEach(queue -> queue.waiting.clear());
-        Stream.of(inFlight, unstoredDeadLetters, arrivals, completions).forEach(Collection::clear);
+        Stream.of(unstoredDeadLetters, arrivals, completions).forEach(Collection::clear);
         requestMemory.add(-requestMemory.bytes());
-        stats.clearOngoingError();
         IOException cause = stopped();
         remaining.forEach(pending -> giveBack(pending, cause));
     }
 
     private static IOException stopped() {
         return new IOException("the mapping has stopped");
+    }
+
+    @Nullable Stall stall() {
+        return window.stall();
     }
 
     int pendingCount() {

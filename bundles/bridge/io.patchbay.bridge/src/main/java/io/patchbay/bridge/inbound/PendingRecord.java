@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +26,11 @@ final class PendingRecord {
     /** Whether the source could not read the record's content. */
     boolean isUnreadable;
 
-    /** The position in the order of arrival. */
-    long sequence;
+    /** The topic or procedure of the last attempt, unless the record could not be converted. */
+    @Nullable Uri target;
 
     /** The size of the converted request while it is in flight. */
     long requestBytes;
-
-    int failures;
-    int applicationFailures;
 
     PendingRecord(BridgeRecord record, boolean isReplay) {
         this.record = record;

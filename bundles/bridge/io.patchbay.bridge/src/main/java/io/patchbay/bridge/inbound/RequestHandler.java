@@ -338,7 +338,8 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
                     .respond(reply)
                     .thenCompose(
                             result -> {
-                                if (!(result instanceof SendResult.Rejected rejected)) {
+                                if (!(result instanceof SendResult.Failure rejected)
+                                        || rejected.kind() != SendResult.Kind.REJECTED) {
                                     countReply(result, counter);
                                     return CompletableFuture.completedStage(null);
                                 }
@@ -354,18 +355,11 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         }
 
         private void countReply(SendResult result, LongAdder counter) {
-            String cause =
-                    switch (result) {
-                        case SendResult.Accepted accepted -> null;
-                        case SendResult.Retry retry -> retry.cause();
-                        case SendResult.Paused paused -> paused.cause();
-                        case SendResult.Rejected rejected -> rejected.cause();
-                    };
-            if (cause == null) {
-                counter.increment();
-            } else {
+            if (result instanceof SendResult.Failure failure) {
                 stats.failedReplies.increment();
-                stats.recordError("failed to send a reply: " + cause);
+                stats.recordError("failed to send a reply: " + failure.cause());
+            } else {
+                counter.increment();
             }
         }
 

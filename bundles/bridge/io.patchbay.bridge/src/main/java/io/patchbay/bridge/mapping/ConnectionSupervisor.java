@@ -388,7 +388,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
     }
 
     /** Identifies the latest connection without keeping the classes of its connector loaded. */
-    int openedVersion() {
+    public int openedVersion() {
         return openedVersion;
     }
 

@@ -100,7 +100,7 @@ final class DeadLetterForwarder implements AutoCloseable {
             String name = mapping.sinkName() + "-dead-letters";
             try (SupervisedSink sink =
                     connection.openSink(mapping, "dead-letters", name, ConfigReader.of(Map.of()))) {
-                sink.useFixedTopic();
+
                 int batchSize = sink.supportsPipelining() ? BATCH_SIZE : 1;
                 while (!closed.await(
                         forwardBatch(sink, batchSize) ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -140,11 +140,11 @@ final class DeadLetterForwarder implements AutoCloseable {
                 long id = batch.get(i).id();
                 switch (await(sink, results.get(i))) {
                     case SendResult.Accepted accepted -> moved.add(id);
-                    case SendResult.Rejected rejected ->
+                    case SendResult.Failure rejected
+                            when rejected.kind() == SendResult.Kind.REJECTED ->
                             mapping.stats.recordError(
                                     "a dead letter stays on this node: " + rejected.cause());
-                    case SendResult.Retry retry -> throw new IOException(retry.cause());
-                    case SendResult.Paused paused -> throw new IOException(paused.cause());
+                    case SendResult.Failure failure -> throw new IOException(failure.cause());
                 }
                 position = id;
             }

@@ -5,6 +5,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
@@ -29,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A running mapping. It has a dedicated thread, which may wait for the connector, and restarts its
@@ -42,9 +44,6 @@ public abstract class RunningMapping implements AutoCloseable {
     /** A failure after this much processing starts again with the shortest backoff. */
     private static final long STABLE_NANOS = 60_000_000_000L;
 
-    /** How long deliveries must keep failing before the mapping is reported as failing. */
-    private static final long FAILING_THRESHOLD_MILLIS = 5000;
-
     public final BridgeContext context;
     public final ConnectionSupervisor link;
     public final MappingStats stats;
@@ -55,6 +54,7 @@ public abstract class RunningMapping implements AutoCloseable {
     public final String dataId;
 
     private final boolean ownsDeadLetters;
+    private final HealthMonitor healthMonitor;
     private final Thread thread;
     private final ConverterRegistry.Scope converters;
     private volatile MappingSpec spec;
@@ -85,6 +85,7 @@ public abstract class RunningMapping implements AutoCloseable {
         this.link = link;
         this.context = context;
         this.stats = stats;
+        this.healthMonitor = new HealthMonitor(stats.lostBySubscribers.sum(), System.nanoTime());
         this.updateCheck = new MappingUpdateCheck(this);
         this.dataId = context.data().attach(spec);
         this.converters = context.converters().newScope(() -> !canUseLink());
@@ -280,12 +281,7 @@ public abstract class RunningMapping implements AutoCloseable {
         link.signal();
     }
 
-    /** Returns why the mapping waits for an operator, or an empty string if it does not. */
-    public final String blockingError() {
-        return spec.isPaused() ? "" : stats.blockingError();
-    }
-
-    /** Returns the current error, or an empty string if the mapping is healthy. */
+    /** Returns why nothing is delivered, or an empty string if data flows. */
     public final String currentError() {
         if (!spec.loadError().isEmpty()) {
             return spec.loadError();
@@ -297,18 +293,38 @@ public abstract class RunningMapping implements AutoCloseable {
         if (!linkError.isEmpty()) {
             return "link " + spec.link() + ": " + linkError;
         }
-        String blocking = blockingError();
-        if (!blocking.isEmpty()) {
-            return blocking;
-        }
-        MappingStats.ErrorInfo ongoing = stats.ongoingError();
-        return ongoing != null && ageMillis(ongoing.time()) > FAILING_THRESHOLD_MILLIS
-                ? ongoing.cause()
-                : Optional.ofNullable(link.connection())
-                        .flatMap(connection -> connection.overdueCall(spec.name()))
-                        .or(converters::currentError)
-                        .orElseGet(this::inputError);
+        return stall(false)
+                .or(
+                        () ->
+                                Optional.ofNullable(link.connection())
+                                        .flatMap(connection -> connection.overdueCall(spec.name())))
+                .or(converters::currentError)
+                .orElseGet(this::inputError);
     }
+
+    /** Returns what is not being delivered. Does not block. */
+    protected abstract Stream<Stall> stalls();
+
+    private Optional<String> stall(boolean isPartial) {
+        return stalls().filter(stall -> stall.isPartial() == isPartial)
+                .map(Stall::description)
+                .findFirst();
+    }
+
+    /** Returns why a part of the data is stuck or lost, or an empty string. */
+    private String partialError() {
+        DeadLetterForwarder forwarder = activeForwarder;
+        return Stream.of(
+                        stall(true).orElse(""),
+                        partialInputError(),
+                        forwarder == null ? "" : forwarder.currentError())
+                .filter(error -> !error.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Like {@link #inputError}, for a part of the input. */
+    protected abstract String partialInputError();
 
     /**
      * Returns the reason that the mapping cannot receive input, or an empty string if there is
@@ -327,8 +343,24 @@ public abstract class RunningMapping implements AutoCloseable {
                 : ongoing;
     }
 
-    public final String state() {
-        return spec.isPaused() ? "paused" : currentError().isEmpty() ? "running" : "failing";
+    /** Returns the state. Must be called periodically, to notice a lack of progress. */
+    public final MappingHealth health() {
+        return healthMonitor.update(
+                new HealthMonitor.Sample(
+                        spec.isPaused(),
+                        currentError(),
+                        partialError(),
+                        hasBacklog(),
+                        stats.delivered.sum()
+                                + stats.failed.sum()
+                                + stats.filtered.sum()
+                                + stats.looped.sum(),
+                        stats.lostBySubscribers.sum()),
+                System.nanoTime());
+    }
+
+    protected boolean hasBacklog() {
+        return queueDepth().size() > 0 || lag() > 0;
     }
 
     /** The number of queued events, their size in bytes and the timestamp of the oldest. */
@@ -379,8 +411,9 @@ public abstract class RunningMapping implements AutoCloseable {
         var status = new LinkedHashMap<String, Object>();
         status.put("name", spec.name());
         status.put("bridge", spec.link());
-        status.put("state", state());
-        status.put("error", currentError());
+        MappingHealth health = health();
+        status.put("state", health.state().toString());
+        status.put("error", health.error());
         status.put("received", stats.received.sum());
         status.put("recovered", stats.recovered.sum());
         status.put("returned", stats.returned.sum());

@@ -256,6 +256,16 @@ public final class SupervisedConnection implements BrokerConnection {
         }
 
         @Override
+        public Optional<String> partialError() {
+            return errorOf(source::partialError);
+        }
+
+        @Override
+        public int maxWaitingRecords() {
+            return statusExecutor.query("maxWaitingRecords", source::maxWaitingRecords);
+        }
+
+        @Override
         public boolean isDrained() {
             return statusExecutor.query("isDrained", source::isDrained);
         }

@@ -5,12 +5,10 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +17,6 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -34,7 +31,8 @@ public final class SupervisedSink implements Sink {
 
     /** Takes the place of a closed sink, so that it is not closed twice. */
     private static final Sink CLOSED =
-            record -> CompletableFuture.completedStage(SendResult.retry("the sink is closed"));
+            record ->
+                    CompletableFuture.completedStage(SendResult.unavailable("the sink is closed"));
 
     private final Callable<Sink> opener;
     private final FailureTimer failureTimer;
@@ -45,7 +43,7 @@ public final class SupervisedSink implements Sink {
     private final Queue<CompletableFuture<SendResult>> outstanding = new ArrayDeque<>();
 
     private Sink sink;
-    private boolean isTopicFixed;
+
     private long oldestSinceNanos;
     private long lastActivityNanos = System.nanoTime();
     private String healthError = "";
@@ -130,24 +128,28 @@ public final class SupervisedSink implements Sink {
             @Nullable SendResult result,
             @Nullable Throwable e) {
         if (e == null) {
-            SecretFilter secrets = executor.secrets();
             target.complete(
-                    switch (result) {
-                        case SendResult.Retry(String cause) ->
-                                SendResult.retry(secrets.apply(String.valueOf(cause)));
-                        case SendResult.Rejected(String cause) ->
-                                SendResult.rejected(secrets.apply(String.valueOf(cause)));
-                        case SendResult.Paused(
-                                        String cause,
-                                        Duration delay,
-                                        boolean needsOperator) ->
-                                new SendResult.Paused(
-                                        secrets.apply(String.valueOf(cause)), delay, needsOperator);
-                        case null, default -> result;
-                    });
+                    result instanceof SendResult.Failure failed
+                            ? new SendResult.Failure(
+                                    failed.kind(), filter(failed.cause()), failed.delay())
+                            : result);
         } else {
             target.completeExceptionally(executor.attribute("send", e));
         }
+    }
+
+    /** Removes secrets from a cause and shortens it, because every waiting record keeps its own. */
+    private String filter(@Nullable String cause) {
+        return ErrorMessages.shorten(executor.secrets().apply(String.valueOf(cause)));
+    }
+
+    /** Returns whether a new sink might have a different result. */
+    private static boolean mayBeSinkFault(@Nullable SendResult result) {
+        return result instanceof SendResult.Failure failed
+                && switch (failed.kind()) {
+                    case RETRIABLE, TIMED_OUT, UNAVAILABLE -> true;
+                    case REJECTED, REFUSED, THROTTLED -> false;
+                };
     }
 
     /**
@@ -163,8 +165,7 @@ public final class SupervisedSink implements Sink {
         while (!outstanding.isEmpty() && outstanding.element().isDone()) {
             CompletableFuture<SendResult> result = outstanding.remove();
             failureTimer.record(
-                    result.isCompletedExceptionally()
-                            || result.resultNow() instanceof SendResult.Retry);
+                    result.isCompletedExceptionally() || mayBeSinkFault(result.resultNow()));
             oldestSinceNanos = now;
             lastActivityNanos = now;
             healthError = "";
@@ -189,7 +190,11 @@ public final class SupervisedSink implements Sink {
             failure = new ConnectorException(error, null);
         }
         throwIfFailed();
-        return error;
+        if (now - lastActivityNanos > HEALTH_INTERVAL_NANOS) {
+            healthError = checkHealth().orElse("");
+            lastActivityNanos = System.nanoTime();
+        }
+        return healthError.isEmpty() ? error : healthError;
     }
 
     /**
@@ -211,9 +216,7 @@ public final class SupervisedSink implements Sink {
             throw new ConnectorException(ErrorMessages.describe(e), e);
         }
         failureTimer.record(false);
-        if (isTopicFixed) {
-            useFixedTopic();
-        }
+
         return true;
     }
 
@@ -230,15 +233,10 @@ public final class SupervisedSink implements Sink {
     private void throwIfFailed() {
         ConnectorException cause = failure;
         if (cause != null) {
-            outstanding.forEach(result -> result.completeExceptionally(cause));
+            SendResult abandoned = SendResult.unavailable(ErrorMessages.describe(cause));
+            outstanding.forEach(result -> result.complete(abandoned));
             throw cause;
         }
-    }
-
-    @Override
-    public void useFixedTopic() {
-        isTopicFixed = true;
-        executor.query("useFixedTopic", Executors.callable(sink::useFixedTopic));
     }
 
     @Override

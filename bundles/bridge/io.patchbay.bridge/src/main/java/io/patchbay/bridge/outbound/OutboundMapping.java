@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.failover.FailoverTarget;
 import io.patchbay.bridge.failover.QueueReplicator.ReplicationHandle;
 import io.patchbay.bridge.mapping.BridgeContext;
@@ -49,6 +50,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A mapping that sends events published on this node to a broker. */
 public final class OutboundMapping extends RunningMapping implements FailoverTarget {
@@ -66,6 +68,12 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     /** Whether reading or checkpointing the queue has failed, so that it must be reopened. */
     private volatile boolean hasFailed;
+
+    /**
+     * The version of the link with which the mapping started. A later one may have a connector that
+     * rejects everything and is about to be rolled back. Confined to the mapping's thread.
+     */
+    private int trustedLinkVersion;
 
     private volatile String overdueResult = "";
     private volatile @Nullable Outbox outbox;
@@ -242,6 +250,23 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
         return overdue.isEmpty() ? subscription.currentError() : overdue;
     }
 
+    @Override
+    protected String partialInputError() {
+        return subscription.writer().overflowError();
+    }
+
+    @Override
+    protected boolean hasBacklog() {
+        Outbox queue = outbox;
+        return queue != null && queue.size() > 0;
+    }
+
+    @Override
+    protected Stream<Stall> stalls() {
+        OutboxDispatcher dispatcher = activeDispatcher;
+        return Stream.ofNullable(dispatcher == null ? null : dispatcher.stall());
+    }
+
     /** Also returns {@code true} after a disk failure, so that the queue is reopened. */
     @Override
     protected boolean shouldStop() {
@@ -259,15 +284,25 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                 spec().reader("/action/options", converter.constantOptions().asMap());
         try (SupervisedSink sink = connection.openSink(this, "sink", sinkName, options)) {
             spec().unknownKeys().check(options);
-            if (converter.hasFixedTopic()) {
-                sink.useFixedTopic();
-            }
+
             var codec = new QueuedEventCodec(context.formats());
             var failed = new DeadLetterBatch(currentOutbox, deadLetters, codec);
             DeliveryPolicy policy = spec().delivery();
             Sink target = link.resolvingSecrets(sink, converter.secretHeaders());
             var dispatcher =
-                    new OutboxDispatcher(currentOutbox, converter, target, policy, stats, failed);
+                    new OutboxDispatcher(
+                            currentOutbox,
+                            converter,
+                            target,
+                            policy,
+                            spec().queue().bytesMax(),
+                            stats,
+                            failed);
+            if (trustedLinkVersion == 0) {
+                trustedLinkVersion = link.openedVersion();
+            } else if (trustedLinkVersion != link.openedVersion()) {
+                dispatcher.distrust();
+            }
             onOpened();
             dispatch(dispatcher, sink, currentOutbox, sinkName);
         } catch (IOException e) {

@@ -6,6 +6,9 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.delivery.Delivery;
+import io.patchbay.bridge.delivery.DeliveryWindow;
+import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
@@ -17,10 +20,9 @@ import io.patchbay.wamp.InvalidOptionException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -28,17 +30,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sends outbox entries to a sink, in order per topic and key, and retries them according to the
- * delivery policy. Confined to one thread, except for {@link #wake}.
+ * Sends outbox entries to a sink as its {@link DeliveryWindow} hands them out. Confined to one
+ * thread, except for {@link #wake} and {@link #stall}.
  */
 final class OutboxDispatcher {
-    /** Maximum number of records read from the outbox and not yet completed. */
-    private static final int MAX_BUFFERED_RECORDS = 10_000;
-
     private static final long MAX_BUFFERED_BYTES = MemoryPolicy.BRIDGE_OUTBOUND.bytes();
 
-    /** Limits one read, so that completions, dead letters and a stop are handled promptly. */
-    private static final int MAX_READ_ENTRIES = 10_000;
+    /** Limits one batch, so that the flush, dead letters and a stop are handled promptly. */
+    private static final long MAX_BATCH_NANOS = 50_000_000;
 
     private static final long MAX_DEAD_LETTER_BATCH_BYTES = 1 << 20;
 
@@ -51,9 +50,6 @@ final class OutboxDispatcher {
 
     private static final long LINGER_NANOS = 500_000;
 
-    private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long MAX_PAUSE_NANOS = TimeUnit.HOURS.toNanos(1);
-
     private static final long IDLE_NANOS = 1_000_000_000;
     private static final long DRAIN_TIMEOUT_NANOS = 3_000_000_000L;
 
@@ -64,14 +60,13 @@ final class OutboxDispatcher {
     private final DeliveryPolicy policy;
     private final MappingStats stats;
     private final DeadLetterBatch deadLetterBatch;
-    private final int maxInFlightPerKey;
-    private final Map<KeyedSendQueue.Key, KeyedSendQueue> queues = new HashMap<>();
-    private final PriorityQueue<KeyedSendQueue> retrySchedule =
-            new PriorityQueue<>((a, b) -> Long.signum(a.retryAtNanos - b.retryAtNanos));
+    private final long maxQueueBytes;
+    private final DeliveryWindow<PendingEvent> window;
+    private final LookAhead lookAhead;
     private final Queue<SendCompletion> completions = new ConcurrentLinkedQueue<>();
     private volatile boolean isParked;
     private volatile boolean isWakeupRequested;
-    private int bufferedRecords;
+
     private final BufferAccount memory = new BufferAccount("an outbound mapping");
 
     /**
@@ -82,12 +77,60 @@ final class OutboxDispatcher {
     private int conversionAttempts;
     private long conversionRetryNanos;
 
-    private int inFlight;
+    private volatile @Nullable Stall conversionStall;
     private boolean needsFlush;
-    private boolean isDraining;
 
-    private record SendCompletion(
-            KeyedSendQueue.Item item, @Nullable SendResult result, @Nullable Throwable failure) {}
+    /** The total size of the events that this dispatcher has finished. */
+    private long finishedBytes;
+
+    private record SendCompletion(Delivery<PendingEvent> delivery, SendResult result) {}
+
+    private final class WindowOwner implements DeliveryWindow.Owner<PendingEvent> {
+        @Override
+        public void onDelivered(PendingEvent event) {
+            long ageMillis = System.currentTimeMillis() - event.entry.event().timestamp();
+            stats.deliveryDurations.record(TimeUnit.MILLISECONDS.toNanos(ageMillis));
+            event.isDelivered = true;
+            acknowledge(event, stats.delivered);
+        }
+
+        @Override
+        public void onDeadLetter(PendingEvent event, String cause) {
+            release(event);
+            deadLetterBatch.add(event.entry, cause);
+        }
+
+        @Override
+        public void onDropped(PendingEvent event) {
+            acknowledge(event, stats.droppedAtMostOnce);
+        }
+
+        @Override
+        public String destinationOf(PendingEvent event) {
+            return ErrorMessages.shorten("topic " + event.entry.event().topic());
+        }
+
+        @Override
+        public boolean isBufferFull() {
+            return memory.isFull(MAX_BUFFERED_BYTES);
+        }
+
+        @Override
+        public boolean isQueueFilling() {
+            return outbox.bytes() > maxQueueBytes / 2;
+        }
+
+        /** A journal frees no space behind its oldest unfinished event. */
+        @Override
+        public boolean isPinningQueue(PendingEvent event) {
+            return finishedBytes - event.finishedBytesAtRead > maxQueueBytes / 4;
+        }
+
+        @Override
+        public boolean canLookAhead() {
+            return true;
+        }
+    }
 
     /** Must be called on the thread that will run the dispatcher. */
     OutboxDispatcher(
@@ -95,6 +138,7 @@ final class OutboxDispatcher {
             OutboundConverter converter,
             Sink sink,
             DeliveryPolicy policy,
+            long maxQueueBytes,
             MappingStats stats,
             DeadLetterBatch deadLetterBatch) {
         this.outbox = outbox;
@@ -103,7 +147,26 @@ final class OutboxDispatcher {
         this.policy = policy;
         this.stats = stats;
         this.deadLetterBatch = deadLetterBatch;
-        this.maxInFlightPerKey = sink.supportsPipelining() ? Integer.MAX_VALUE : 1;
+        this.maxQueueBytes = maxQueueBytes;
+        this.window =
+                new DeliveryWindow<>(
+                        new WindowOwner(),
+                        policy,
+                        sink.supportsPipelining(),
+                        stats,
+                        System::nanoTime);
+        this.lookAhead = new LookAhead(outbox, converter, window, this::send, this::wake);
+    }
+
+    /** See {@link DeliveryWindow#distrust}. */
+    void distrust() {
+        window.distrust();
+    }
+
+    /** Returns what is not being delivered, or {@code null} if data flows. */
+    @Nullable Stall stall() {
+        Stall stall = conversionStall;
+        return stall != null ? stall : window.stall();
     }
 
     /** Wakes the dispatcher thread to check for work. */
@@ -116,14 +179,14 @@ final class OutboxDispatcher {
 
     /** Returns whether the results of all sends have been processed. */
     boolean isIdle() {
-        return inFlight == 0;
+        return window.inFlight() == 0 && lookAhead.isIdle();
     }
 
     /** Runs the dispatch loop until the stop condition is true. */
     void run(BooleanSupplier shouldStop) throws IOException {
         while (!shouldStop.getAsBoolean()) {
             isWakeupRequested = false;
-            boolean isBusy = processCompletions() | runDueRetries() | readOutbox();
+            boolean isBusy = processCompletions() | sendBatch() | lookAhead.poll();
             if (needsFlush) {
                 needsFlush = false;
                 sink.flush();
@@ -132,7 +195,7 @@ final class OutboxDispatcher {
             outbox.checkpoint();
             if (!isBusy) {
                 awaitWork();
-            } else if (inFlight >= LINGER_THRESHOLD) {
+            } else if (window.inFlight() >= LINGER_THRESHOLD) {
                 LockSupport.parkNanos(this, LINGER_NANOS);
             }
         }
@@ -140,24 +203,23 @@ final class OutboxDispatcher {
 
     /** Stops sending and waits up to three seconds for in-flight records. */
     void drain() throws IOException {
-        isDraining = true;
+        window.stopRetries();
         long deadline = System.nanoTime() + DRAIN_TIMEOUT_NANOS;
-        while (inFlight > 0 && System.nanoTime() < deadline) {
+        while (window.inFlight() > 0 && System.nanoTime() < deadline) {
             isWakeupRequested = false;
             if (!processCompletions()) {
                 park(deadline - System.nanoTime());
             }
         }
         processCompletions();
-        memory.add(-memory.bytes());
+        window.close().forEach(this::release);
         deadLetterBatch.commit(stats);
         outbox.checkpoint();
     }
 
     private void awaitWork() {
-        KeyedSendQueue next = retrySchedule.peek();
         long now = System.nanoTime();
-        long nanos = next == null ? IDLE_NANOS : next.retryAtNanos - now;
+        long nanos = window.idleNanos();
         park(unconverted == null ? nanos : Math.min(nanos, conversionRetryNanos - now));
     }
 
@@ -169,107 +231,114 @@ final class OutboxDispatcher {
         isParked = false;
     }
 
-    private boolean readOutbox() throws IOException {
-        int count = 0;
-        if (unconverted != null && System.nanoTime() - conversionRetryNanos >= 0) {
-            Outbox.Entry entry = unconverted;
-            unconverted = null;
-            if (!entry.isAcknowledged()) {
-                enqueue(entry);
-            }
-            count++;
-        }
-        while (count < MAX_READ_ENTRIES && canRead()) {
-            Outbox.Entry entry = outbox.next();
-            if (entry == null) {
+    /** Sends the events that are due, and reads further ones. Returns whether there were any. */
+    private boolean sendBatch() throws IOException {
+        long deadline = System.nanoTime() + MAX_BATCH_NANOS;
+        boolean isBusy = false;
+        while ((!isBusy || System.nanoTime() - deadline < 0)
+                && deadLetterBatch.bytes() < MAX_DEAD_LETTER_BATCH_BYTES) {
+            // A failure must halt its key before the next record of that key is sent.
+            processCompletions();
+            Delivery<PendingEvent> delivery = window.next();
+            if (delivery != null) {
+                attempt(delivery);
+            } else if (!read()) {
                 break;
             }
-            count++;
-            enqueue(entry);
+            isBusy = true;
         }
-        return count > 0;
+        return isBusy;
     }
 
-    private boolean canRead() {
-        return unconverted == null
-                && bufferedRecords < MAX_BUFFERED_RECORDS
-                && !memory.isFull(MAX_BUFFERED_BYTES)
-                && deadLetterBatch.bytes() < MAX_DEAD_LETTER_BATCH_BYTES
-                && completions.isEmpty();
-    }
-
-    private void enqueue(Outbox.Entry entry) {
-        BridgeRecord record;
+    /** Moves the next entry into the window. Returns false if that is not possible now. */
+    private boolean read() throws IOException {
+        Outbox.Entry entry = unconverted;
+        if (entry == null ? window.isFull() : System.nanoTime() - conversionRetryNanos < 0) {
+            return false;
+        }
+        entry = entry == null ? outbox.next() : entry;
+        if (entry == null) {
+            return false;
+        }
         try {
-            record = converter.convert(entry.id(), entry.event());
-        } catch (ConversionException e) {
-            deadLetter(entry, String.valueOf(e.getMessage()));
-            return;
-        } catch (StackOverflowError e) {
-            deadLetter(entry, "the event is nested too deeply");
-            return;
+            if (!entry.isAcknowledged()) {
+                convert(entry);
+            }
+            if (unconverted != null) {
+                unconverted = null;
+                conversionAttempts = 0;
+                conversionStall = null;
+            }
         } catch (RuntimeException | LinkageError e) {
-            stats.recordRetry(ErrorMessages.describe(e));
+            String cause = ErrorMessages.describe(e);
+            stats.recordError(cause);
+            stats.retried.increment();
+            conversionStall = conversionAttempts == 0 ? null : new Stall(cause, false);
             unconverted = entry;
             conversionRetryNanos =
                     System.nanoTime() + policy.backoff().jitteredDelayNanos(++conversionAttempts);
-            return;
         }
-        if (conversionAttempts > 0) {
-            conversionAttempts = 0;
-            stats.clearOngoingError();
-        }
-        if (record == null) {
-            outbox.acknowledge(entry);
-            return;
-        }
-        var key = KeyedSendQueue.Key.of(record);
-        KeyedSendQueue queue = queues.computeIfAbsent(key, KeyedSendQueue::new);
-        var item = new KeyedSendQueue.Item(entry, record, queue);
-        queue.pending.addLast(item);
-        bufferedRecords++;
-        memory.add(item.memoryBytes);
-        sendReady(queue);
+        return true;
     }
 
-    /** Sends as many records of the queue as its state and the in-flight limit allow. */
-    private void sendReady(KeyedSendQueue queue) {
-        if (isDraining) {
-            return;
-        }
-        KeyedSendQueue.Item item;
-        while ((item = queue.next(maxInFlightPerKey)) != null) {
-            if (item.entry.isAcknowledged()) {
-                finish(item); // dropped from the outbox while waiting
-            } else if (policy.isExpired(item.record.timestamp())) {
-                acknowledge(item, stats.droppedExpired);
-            } else {
-                send(item);
-            }
-        }
-        if (queue.isEmpty()) {
-            queues.remove(queue.key);
-            if (queues.isEmpty() && unconverted == null) {
-                stats.clearOngoingError(); // nothing is left to retry
-            }
-        }
-    }
-
-    private void send(KeyedSendQueue.Item item) {
-        needsFlush = true;
-        inFlight++;
+    private void convert(Outbox.Entry entry) {
+        PendingEvent event;
         try {
-            sink.send(item.record).whenComplete((result, e) -> onSent(item, result, e));
-        } catch (RuntimeException e) {
-            onSent(item, null, e);
+            BridgeRecord record = converter.convert(entry.id(), entry.event());
+            if (record == null) {
+                finishedBytes += entry.event().memoryBytes();
+                outbox.acknowledge(entry);
+                return;
+            }
+            event = new PendingEvent(entry, record, finishedBytes);
+        } catch (ConversionException e) {
+            event =
+                    new PendingEvent(
+                            entry,
+                            ErrorMessages.shorten(String.valueOf(e.getMessage())),
+                            finishedBytes);
+        } catch (StackOverflowError e) {
+            event = new PendingEvent(entry, "the event is nested too deeply", finishedBytes);
+        }
+        memory.add(event.memoryBytes);
+        window.add(event.key(), entry.sequence(), event);
+    }
+
+    private void attempt(Delivery<PendingEvent> delivery) {
+        PendingEvent event = delivery.record();
+        // An acknowledged entry was dropped from the outbox while it waited, and is counted there.
+        if (event.entry.isAcknowledged() || policy.isExpired(event.entry.event().timestamp())) {
+            window.remove(delivery);
+            acknowledge(event, stats.droppedExpired);
+        } else if (event.record == null) {
+            window.fail(delivery, SendResult.rejected(event.conversionError));
+        } else {
+            send(event.record)
+                    .thenAccept(
+                            result -> {
+                                completions.add(new SendCompletion(delivery, result));
+                                wake();
+                            });
         }
     }
 
-    /** Hands a send result to the dispatcher thread. Thread-safe. */
-    private void onSent(
-            KeyedSendQueue.Item item, @Nullable SendResult result, @Nullable Throwable e) {
-        completions.add(new SendCompletion(item, result, e));
-        wake();
+    /** Returns a stage that never fails. */
+    private CompletionStage<SendResult> send(BridgeRecord record) {
+        needsFlush = true;
+        try {
+            return sink.send(record).handle(OutboxDispatcher::resultOf);
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedStage(resultOf(null, e));
+        }
+    }
+
+    private static SendResult resultOf(@Nullable SendResult result, @Nullable Throwable failure) {
+        if (failure == null) {
+            return result != null ? result : SendResult.retry("the connector returned no result");
+        }
+        return WampException.unwrap(failure) instanceof InvalidOptionException invalid
+                ? SendResult.rejected(ErrorMessages.shorten(String.valueOf(invalid.getMessage())))
+                : SendResult.retry(ErrorMessages.shorten(ErrorMessages.describe(failure)));
     }
 
     private boolean processCompletions() {
@@ -277,119 +346,25 @@ final class OutboxDispatcher {
         SendCompletion completion;
         while ((completion = completions.poll()) != null) {
             madeProgress = true;
-            inFlight--;
-            processCompletion(completion);
+            if (completion.result instanceof SendResult.Failure failure) {
+                window.fail(completion.delivery, failure);
+            } else {
+                window.succeed(completion.delivery);
+            }
         }
         return madeProgress;
     }
 
-    private void processCompletion(SendCompletion completion) {
-        KeyedSendQueue.Item item = completion.item();
-        switch (resultOf(completion)) {
-            case SendResult.Accepted accepted -> {
-                stats.clearOngoingError();
-                item.queue.resetBackoff();
-                long ageMillis = System.currentTimeMillis() - item.entry.event().timestamp();
-                stats.deliveryDurations.record(TimeUnit.MILLISECONDS.toNanos(ageMillis));
-                item.isDelivered = true;
-                acknowledge(item, stats.delivered);
-            }
-            case SendResult.Rejected rejected -> {
-                stats.clearOngoingError();
-                deadLetter(item.entry, rejected.cause());
-                finish(item);
-            }
-            case SendResult.Retry retry -> handleRetriableFailure(item, retry.cause());
-            case SendResult.Paused paused -> {
-                stats.recordPause(paused.cause(), paused.needsOperator());
-                long delay = TimeUnit.NANOSECONDS.convert(paused.delay());
-                item.queue.markPaused(Math.clamp(delay, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS));
-            }
-        }
-        KeyedSendQueue queue = item.queue;
-        if (queue.requeueFailed()) {
-            retryOrDeadLetter(queue);
-        }
-        sendReady(queue);
-    }
-
-    private void retryOrDeadLetter(KeyedSendQueue queue) {
-        if (queue.pauseNanos > 0) {
-            scheduleRetry(queue, queue.pauseNanos);
-            queue.pauseNanos = 0;
-        } else if (policy.retryLimit() > 0 && queue.attempts > policy.retryLimit()) {
-            KeyedSendQueue.Item exhausted = queue.pending.removeFirst();
-            String cause = "failed after " + queue.attempts + " attempts: " + queue.lastError;
-            deadLetter(exhausted.entry, cause);
-            release(exhausted);
-            queue.attempts = 0;
-        } else {
-            scheduleRetry(queue, policy.backoff().jitteredDelayNanos(queue.attempts));
-        }
-    }
-
-    private void scheduleRetry(KeyedSendQueue queue, long delayNanos) {
-        queue.isBackingOff = true;
-        queue.retryAtNanos = System.nanoTime() + delayNanos;
-        retrySchedule.add(queue);
-    }
-
-    private static SendResult resultOf(SendCompletion completion) {
-        if (completion.result() != null) {
-            return completion.result();
-        }
-        Throwable failure = completion.failure();
-        if (failure == null) {
-            return SendResult.retry("the connector returned no result");
-        }
-        return WampException.unwrap(failure) instanceof InvalidOptionException invalid
-                ? SendResult.rejected(String.valueOf(invalid.getMessage()))
-                : SendResult.retry(ErrorMessages.describe(failure));
-    }
-
-    private void handleRetriableFailure(KeyedSendQueue.Item item, String cause) {
-        if (policy.isAtLeastOnce()) {
-            stats.recordRetry(cause);
-            item.queue.markForRetry(cause);
-        } else {
-            stats.recordDrop(cause);
-            acknowledge(item, stats.droppedAtMostOnce);
-        }
-    }
-
-    private void acknowledge(KeyedSendQueue.Item item, LongAdder outcome) {
-        finish(item);
-        if (outbox.acknowledge(item.entry)) {
+    private void acknowledge(PendingEvent event, LongAdder outcome) {
+        release(event);
+        if (outbox.acknowledge(event.entry)) {
             outcome.increment();
         }
     }
 
-    private void finish(KeyedSendQueue.Item item) {
-        item.queue.complete(item);
-        release(item);
-    }
-
-    private void release(KeyedSendQueue.Item item) {
-        item.endSpan();
-        bufferedRecords--;
-        memory.add(-item.memoryBytes);
-    }
-
-    private boolean runDueRetries() {
-        boolean madeProgress = false;
-        long now = System.nanoTime();
-        while (!retrySchedule.isEmpty() && retrySchedule.element().retryAtNanos - now <= 0) {
-            KeyedSendQueue queue = retrySchedule.remove();
-            queue.isBackingOff = false;
-            madeProgress = true;
-            sendReady(queue);
-        }
-        return madeProgress;
-    }
-
-    private void deadLetter(Outbox.Entry entry, String cause) {
-
-        stats.recordError(cause);
-        deadLetterBatch.add(entry, cause);
+    private void release(PendingEvent event) {
+        event.endSpan();
+        finishedBytes += event.entry.event().memoryBytes();
+        memory.add(-event.memoryBytes);
     }
 }

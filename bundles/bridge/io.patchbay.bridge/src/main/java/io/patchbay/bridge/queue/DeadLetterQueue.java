@@ -54,9 +54,8 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     /** Maps each entry's start position in the journal, which is its ID, to its end position. */
     private final TreeMap<Long, Long> index = new TreeMap<>();
 
-    private long bytes;
-
     // The statistics are read without the lock, which is held during I/O.
+    private volatile long bytes;
     private volatile int entryCount;
     private volatile long dropped;
 
@@ -136,13 +135,13 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         return true;
     }
 
-    private void addToIndex(long start, long end) {
+    private synchronized void addToIndex(long start, long end) {
         index.put(start, end);
         entryCount = index.size();
         bytes += end - start;
     }
 
-    private void removeFromIndex(long id) {
+    private synchronized void removeFromIndex(long id) {
         Long end = index.remove(id);
         entryCount = index.size();
         if (end != null) {
@@ -249,7 +248,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     }
 
     private void commit() throws IOException {
-        hasFailed = true;
+        hasFailed = true; // stays set if the commit throws
         journal.commit();
         hasFailed = false;
     }
@@ -330,6 +329,11 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         files.markSkipped(journal.holes(), position);
         journal.deleteBefore(position);
         files.onChange();
+    }
+
+    /** Returns how much of the size limit is in use, from 0 to 100. */
+    public long percentFull() {
+        return Math.min(100, 100 * bytes / limitBytes);
     }
 
     public int size() {

@@ -49,9 +49,11 @@ public record MappingSpec(
         boolean isPaused,
         boolean isRequiredForReadiness,
         Map<String, Object> json,
-        UnknownKeyPolicy unknownKeys, String loadError) {
+        UnknownKeyPolicy unknownKeys,
+        String loadError) {
     private static final RecordBinder<Document> BINDER = new RecordBinder<>(Document.class);
     private static final String PAUSED = "paused";
+    private static final int DEFAULT_CONCURRENT_CALLS = 16;
 
     /** The realm and topic pattern of the events to forward. */
     public record Match(String realm, String topic, MatchPolicy policy) {}
@@ -85,6 +87,8 @@ public record MappingSpec(
             Retry retry,
             DeadLetters deadLetters,
             @WhenAbsent(value = "1", min = 1, max = 1000) int shards,
+            @WhenAbsent(value = "0", max = 10_000) int concurrencyMax,
+            @WhenAbsent(value = "0", max = 10_000_000) int rateMax,
             @WhenAbsent("false") boolean paused,
             @WhenAbsent("false") boolean ready) {
         Document {
@@ -156,14 +160,31 @@ public record MappingSpec(
                 mapping.from.orElse(null),
                 mapping.filter.orElse(null),
                 mapping.action,
-                new DeliveryPolicy(isAtLeastOnce, backoff, retry.limit, mapping.queue.maxAge),
+                new DeliveryPolicy(
+                        isAtLeastOnce,
+                        backoff,
+                        retry.limit,
+                        mapping.queue.maxAge,
+                        maxConcurrency(mapping),
+                        mapping.rateMax),
                 mapping.queue,
                 mapping.deadLetters,
                 mapping.shards,
                 mapping.paused,
                 mapping.ready,
                 Collections.unmodifiableMap(source.asMap()),
-                unknownKeys, "");
+                unknownKeys,
+                "");
+    }
+
+    /** Only calls need a default, because sinks and the router apply back-pressure themselves. */
+    private static int maxConcurrency(Document mapping) {
+        if (mapping.concurrencyMax > 0) {
+            return mapping.concurrencyMax;
+        }
+        return "wamp_call".equals(mapping.action.get("type"))
+                ? DEFAULT_CONCURRENT_CALLS
+                : Integer.MAX_VALUE;
     }
 
     /** Applies only to new specifications, so that stored ones still load. */
@@ -233,7 +254,8 @@ public record MappingSpec(
                 paused,
                 isRequiredForReadiness,
                 Collections.unmodifiableMap(changed),
-                unknownKeys, error);
+                unknownKeys,
+                error);
     }
 
     /**

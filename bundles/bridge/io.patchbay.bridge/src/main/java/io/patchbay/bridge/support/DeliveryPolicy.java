@@ -11,9 +11,21 @@ import java.time.Duration;
  * @param backoff the delay between retries
  * @param retryLimit the number of retries before an event is dead-lettered; 0 for no limit
  * @param maxAge the age at which an event is dropped; zero for no limit
+ * @param maxConcurrency the number of records that may be in flight
+ * @param maxRate the attempts per second; 0 for no limit
  */
 public record DeliveryPolicy(
-        boolean isAtLeastOnce, Backoff backoff, int retryLimit, Duration maxAge) {
+        boolean isAtLeastOnce,
+        Backoff backoff,
+        int retryLimit,
+        Duration maxAge,
+        int maxConcurrency,
+        int maxRate) {
+    /** Creates a policy that limits neither concurrency nor rate. */
+    public DeliveryPolicy(boolean isAtLeastOnce, Backoff backoff, int retryLimit, Duration maxAge) {
+        this(isAtLeastOnce, backoff, retryLimit, maxAge, Integer.MAX_VALUE, 0);
+    }
+
     /**
      * Returns whether an event exceeds the maximum age.
      *

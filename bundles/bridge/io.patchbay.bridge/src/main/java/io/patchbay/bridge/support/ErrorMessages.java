@@ -12,12 +12,20 @@ import java.util.Objects;
 /** Formats exceptions for logs and status output. */
 public final class ErrorMessages {
     private static final int MAX_PAYLOAD_BYTES = 4096;
+    private static final int MAX_SHORT_LENGTH = 500;
 
     private ErrorMessages() {}
 
     /** Removes the wrapper exceptions added by completion stages. */
     public static Throwable unwrap(Throwable failure) {
         return Objects.requireNonNull(WampException.unwrap(failure));
+    }
+
+    /** Truncates a text that is kept in memory for each failed record. */
+    public static String shorten(String text) {
+        return text.length() <= MAX_SHORT_LENGTH
+                ? text
+                : text.substring(0, MAX_SHORT_LENGTH) + "...";
     }
 
     /** Returns a short description of the failure. */

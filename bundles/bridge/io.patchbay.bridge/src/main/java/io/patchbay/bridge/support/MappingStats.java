@@ -67,13 +67,7 @@ public final class MappingStats {
 
     private volatile @Nullable ErrorInfo lastError;
 
-    /** The series of retries since the destination last accepted or rejected a record. */
-    private volatile @Nullable ErrorInfo ongoingError;
-
-    private volatile String blockingError = "";
-
     private volatile long deliveredAtLastError;
-    private volatile long deliveredAtLastDrop = -1;
 
     /**
      * An error message and its time.
@@ -87,56 +81,9 @@ public final class MappingStats {
         lastError = new ErrorInfo(cause, System.currentTimeMillis());
     }
 
-    /** Records the failure of an at-most-once delivery, which is not retried. */
-    public void recordDrop(String cause) {
-        recordError(cause);
-        deliveredAtLastDrop = delivered.sum();
-    }
-
     /** Returns whether something has been delivered, and nothing has failed since. */
     public boolean isDelivering() {
         return delivered.sum() > deliveredAtLastError;
-    }
-
-    /** Returns whether nothing has been delivered since an at-most-once delivery failed. */
-    public boolean isDropping() {
-        return delivered.sum() == deliveredAtLastDrop;
-    }
-
-    /** Records a retriable failure. */
-    public void recordRetry(String cause) {
-        recordError(cause);
-        retried.increment();
-        ErrorInfo first = ongoingError;
-        ongoingError =
-                new ErrorInfo(cause, first == null ? System.currentTimeMillis() : first.time());
-    }
-
-    /** Records that the destination has postponed a record. */
-    public void recordPause(String cause, boolean needsOperator) {
-        recordRetry(cause);
-        blockingError = needsOperator ? cause : "";
-    }
-
-    /** Returns why the destination refuses all records, or an empty string if it does not. */
-    public String blockingError() {
-        return blockingError;
-    }
-
-    /** Clears the ongoing error when the destination responds again. */
-    public void clearOngoingError() {
-        if (ongoingError != null) {
-            ongoingError = null;
-            blockingError = "";
-        }
-    }
-
-    /**
-     * Returns the latest cause and the start of the current series of retries, or {@code null} if
-     * there is none.
-     */
-    public @Nullable ErrorInfo ongoingError() {
-        return ongoingError;
     }
 
     public @Nullable ErrorInfo lastError() {

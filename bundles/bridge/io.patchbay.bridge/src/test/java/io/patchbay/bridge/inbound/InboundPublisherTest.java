@@ -28,12 +28,13 @@ import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.ValueReader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.concurrent.atomic.LongAdder;
 import java.io.IOException;
@@ -127,11 +128,15 @@ class InboundPublisherTest {
     }
 
     private CompletableFuture<Void> accept(String value) {
+        return accept("com.example", value);
+    }
+
+    private CompletableFuture<Void> accept(String topic, String value) {
         return publisher
                 .accept(
                         new BridgeRecord(
                                 "1",
-                                "com.example",
+                                topic,
                                 null,
                                 List.of(),
                                 value.getBytes(UTF_8),
@@ -206,51 +211,43 @@ class InboundPublisherTest {
         assertThat(stats.filtered.sum()).isEqualTo(100_000);
     }
 
-    @Test
-    void deadLettersRecordThatCalleeKeepsRejectingButNotDuringOutage() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"com.example.bad", "wamp.error.canceled", "wamp.error.not_authorized"})
+    void deadLettersFailingRecordOnlyAfterAnotherHasSucceeded(String error) throws Exception {
         open(CALL);
+        var failure = new WampException(Uri.of(error), Payload.EMPTY);
         CompletableFuture<Void> poison = accept("1");
-        accept("2");
-
         for (int i = 0; i < 20; i++) {
-            assertThat(route(new WampException(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY)))
-                    .isEqualTo(1L);
+            assertThat(route(failure)).isEqualTo(1L);
         }
-        for (int i = 0; i < 11; i++) {
-            assertThat(route(new WampException(Uri.of("com.example.bad"), Payload.EMPTY)))
-                    .isEqualTo(1L);
-        }
+        assertThat(poison).isNotDone();
 
-        assertThat(route(null)).isEqualTo(2L);
-        assertThat(poison).succeedsWithin(TIMEOUT);
+        accept("other", "2");
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            FakeRealm.Publication call = realm.publications.peek();
+                            if (call != null) {
+                                route(call.payload().args().contains(1L) ? failure : null);
+                            }
+                            return poison.isDone();
+                        });
         assertThat(BridgeRecordCodec.read(deadLetters.list(-1, 1).getFirst().content()).payload())
                 .asString(UTF_8)
                 .isEqualTo("1");
     }
 
     @Test
-    void cancelsUnansweredCallAndFinallyDeadLettersItsRecord() throws Exception {
+    void cancelsAndRetriesUnansweredCall() throws Exception {
         var action = new HashMap<>(CALL);
         action.put("options", Map.of("timeout", 1L));
         open(action);
-
-        assertThat(accept("1")).succeedsWithin(TIMEOUT);
-
-        assertThat(realm.publications).hasSize(11).allMatch(call -> call.result().isCancelled());
-        assertThat(deadLetters.list(-1, 1).getFirst().cause()).contains("wamp.error.timeout");
-    }
-
-    @Test
-    void deadLettersRecordWhoseCalleeLeavesOnEveryAttempt() throws Exception {
-        open(CALL);
-        CompletableFuture<Void> poison = accept("1");
-
-        for (int i = 0; i < 11; i++) {
-            route(new WampException(WampError.CANCELED, Payload.EMPTY));
-        }
-
-        assertThat(poison).succeedsWithin(TIMEOUT);
-        assertThat(stats.failed.sum()).isEqualTo(1);
+        accept("1");
+        FakeRealm.Publication first = next();
+        next();
+        assertThat(first.result()).isCancelled();
+        assertThat(stats.lastError().cause()).contains("wamp.error.timeout");
     }
 
     @Test

@@ -78,7 +78,7 @@ class OutboxDispatcherTest {
     @BeforeEach
     void open() throws IOException {
         outbox = new DurableOutbox(directory.resolve("queue"), OWNER, NO_FORMATS, stats);
-        deadLetters = new DeadLetterQueue(directory.resolve("dead"), OWNER, 1 << 20);
+        deadLetters = new DeadLetterQueue(directory.resolve("dead"), OWNER, 8 << 20);
     }
 
     @AfterEach
@@ -131,7 +131,8 @@ class OutboxDispatcherTest {
         var deadLetterBatch =
                 new DeadLetterBatch(outbox, deadLetters, new QueuedEventCodec(NO_FORMATS));
         var dispatcher =
-                new OutboxDispatcher(outbox, converter, sink, policy, stats, deadLetterBatch);
+                new OutboxDispatcher(
+                        outbox, converter, sink, policy, 1 << 30, stats, deadLetterBatch);
         dispatcher.run(() -> outbox.size() == 0);
     }
 
@@ -188,34 +189,33 @@ class OutboxDispatcherTest {
     }
 
     @Test
-    void keepsPausedRecordsDespiteRetryLimit() throws Exception {
+    void keepsRefusedRecordsDespiteRetryLimit() throws Exception {
         publish(2, 1);
-        var blockingErrors = new ArrayList<String>();
-
+        var attempts = new AtomicInteger();
         run(
-                record -> {
-                    blockingErrors.add(stats.blockingError());
-                    return CompletableFuture.completedStage(
-                            blockingErrors.size() < 4
-                                    ? SendResult.blocked("expired", Duration.ZERO)
-                                    : SendResult.ACCEPTED);
-                },
+                record ->
+                        CompletableFuture.completedStage(
+                                attempts.incrementAndGet() < 4
+                                        ? SendResult.refused("expired")
+                                        : SendResult.ACCEPTED),
                 new DeliveryPolicy(true, POLICY.backoff(), 1, Duration.ZERO));
-
-        assertThat(blockingErrors).containsExactly("", "expired", "expired", "expired", "");
         assertThat(stats.delivered.sum()).isEqualTo(2);
     }
 
-    @Test
-    void reportsTheLatestCauseWhileThrottled() {
-        stats.recordRetry("refused");
-        long start = stats.ongoingError().time();
-        stats.recordPause("401", true);
-
-        stats.recordPause("429", false);
-
-        assertThat(stats.ongoingError()).isEqualTo(new MappingStats.ErrorInfo("429", start));
-        assertThat(stats.blockingError()).isEmpty();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void looksPastRunOfBadEventsThatFillsTheWindow(boolean isTopicRefused) throws Exception {
+        topicOf = uri -> isTopicRefused ? uri.toString() : "all";
+        publish(12_000, 1);
+        outbox.add(List.of(new QueuedEvent("other", 1, 1, Dict.EMPTY, Payload.of(0L, "good"))));
+        SendResult failure = isTopicRefused ? SendResult.refused("no") : SendResult.rejected("no");
+        run(
+                record ->
+                        CompletableFuture.completedStage(
+                                text(record).equals("good") ? SendResult.ACCEPTED : failure),
+                POLICY);
+        assertThat(stats.delivered.sum()).isEqualTo(1);
+        assertThat(deadLetters.size()).isEqualTo(12_000);
     }
 
     @Test
@@ -262,7 +262,7 @@ class OutboxDispatcherTest {
 
         run(sink, POLICY);
 
-        assertThat(maxBatchSize[0]).isEqualTo(500);
+        assertThat(maxBatchSize[0]).isGreaterThan(1);
         assertThat(received).isEqualTo(IntStream.range(0, 500).boxed().toList());
     }
 

@@ -1,59 +1,91 @@
 package io.patchbay.api.bridge;
 
 import java.time.Duration;
+import java.util.Objects;
 
 /**
- * The result of sending a record to a broker. Causes are shown to operators and must not contain
- * secrets or payload data.
+ * The result of one attempt to send a record. A connector reports what it knows about that attempt.
+ * The bridge compares the results of all records of the mapping, and decides whether a record is
+ * retried or becomes a dead letter; see {@code docs/reference/bridge-failures.md}.
+ *
+ * <p>Causes are shown to operators. They should name the topic or partition concerned, and must not
+ * contain secrets or payload data.
  */
 public sealed interface SendResult {
     /** The broker has durably accepted the record. */
     SendResult ACCEPTED = new Accepted();
 
-    /**
-     * Returns a retriable failure, for example because the broker is unreachable, busy or full. The
-     * bridge retries with backoff, up to the {@code retry.limit} and {@code queue.max_age} of the
-     * mapping.
-     */
-    static SendResult retry(String cause) {
-        return new Retry(cause);
+    /** What is known about a failure. */
+    enum Kind {
+        /** The record's content is not acceptable, for example because it is too large. */
+        REJECTED,
+
+        /**
+         * The broker did not process the record because of where it goes or who sends it: the topic
+         * does not exist, or a permission or credential is missing.
+         */
+        REFUSED,
+
+        /** An error that either the record or the broker may have caused, such as HTTP 500. */
+        RETRIABLE,
+
+        /** Like {@link #RETRIABLE}, but too many concurrent requests may be the cause as well. */
+        TIMED_OUT,
+
+        /**
+         * The broker, or the part of it that the record needs, is out of service. The record is not
+         * the cause. It may have been processed.
+         */
+        UNAVAILABLE,
+
+        /** The broker did not process the record, and has asked the sender to slow down. */
+        THROTTLED
     }
 
-    /**
-     * Returns a permanent failure, for example an oversized record, an unknown topic or a missing
-     * permission. The record goes to the dead-letter queue, where an operator can inspect and
-     * resend it.
-     */
-    static SendResult rejected(String cause) {
-        return new Rejected(cause);
+    /** Returns a failure of the kind {@link Kind#REJECTED}. */
+    static Failure rejected(String cause) {
+        return new Failure(Kind.REJECTED, cause, Duration.ZERO);
     }
 
-    /**
-     * Returns a request to send the record again after a delay of at most one hour, because the
-     * broker has asked for a pause. The broker must not have processed the record. It stays queued
-     * regardless of the mapping's retry limit and delivery guarantee.
-     */
-    static SendResult throttled(String cause, Duration delay) {
-        return new Paused(cause, delay, false);
+    /** Returns a failure of the kind {@link Kind#REFUSED}. */
+    static Failure refused(String cause) {
+        return new Failure(Kind.REFUSED, cause, Duration.ZERO);
     }
 
-    /**
-     * Like {@link #throttled}, for a destination that refuses all records until an operator acts,
-     * for example because a credential has expired. The node reports that as a problem.
-     */
-    static SendResult blocked(String cause, Duration delay) {
-        return new Paused(cause, delay, true);
+    /** Returns a failure of the kind {@link Kind#RETRIABLE}, which is the choice when in doubt. */
+    static Failure retry(String cause) {
+        return new Failure(Kind.RETRIABLE, cause, Duration.ZERO);
     }
 
-    /** A successful send; see {@link #ACCEPTED}. */
+    /** Returns a failure of the kind {@link Kind#TIMED_OUT}. */
+    static Failure timedOut(String cause) {
+        return new Failure(Kind.TIMED_OUT, cause, Duration.ZERO);
+    }
+
+    /** Returns a failure of the kind {@link Kind#UNAVAILABLE}. */
+    static Failure unavailable(String cause) {
+        return new Failure(Kind.UNAVAILABLE, cause, Duration.ZERO);
+    }
+
+    /** Returns a failure of the kind {@link Kind#THROTTLED}, with the delay that was asked for. */
+    static Failure throttled(String cause, Duration delay) {
+        return new Failure(Kind.THROTTLED, cause, delay);
+    }
+
+    /** A successful attempt; see {@link #ACCEPTED}. */
     record Accepted() implements SendResult {}
 
-    /** A retriable failure; see {@link #retry}. */
-    record Retry(String cause) implements SendResult {}
-
-    /** A postponed send; see {@link #throttled} and {@link #blocked}. */
-    record Paused(String cause, Duration delay, boolean needsOperator) implements SendResult {}
-
-    /** A permanent failure; see {@link #rejected}. */
-    record Rejected(String cause) implements SendResult {}
+    /**
+     * A failed attempt.
+     *
+     * @param delay the time before the next attempt, which the bridge limits to one hour, or zero
+     *     for the backoff of the mapping
+     */
+    record Failure(Kind kind, String cause, Duration delay) implements SendResult {
+        /** Throws a {@link NullPointerException} if the kind or the delay is {@code null}. */
+        public Failure {
+            Objects.requireNonNull(kind, "kind");
+            Objects.requireNonNull(delay, "delay");
+        }
+    }
 }

@@ -19,12 +19,11 @@ public interface Sink extends AutoCloseable {
     /**
      * Sends a record. The stage may complete on any thread. It must not yield {@link
      * SendResult#ACCEPTED} until the broker has taken responsibility for the record, because the
-     * bridge then discards it. A {@linkplain SendResult#rejected rejected} record becomes a dead
-     * letter. Records with any other result, or with none before {@link #close}, are retained so
-     * that they can be sent again.
+     * bridge then discards it. After a failure, or without a result before {@link #close}, the
+     * bridge may send the record again.
      *
-     * <p>A failed stage or a thrown exception is treated as {@link SendResult.Retry}, except that
-     * {@link io.patchbay.wamp.InvalidOptionException} is treated as {@link SendResult.Rejected}.
+     * <p>A failed stage or a thrown exception is treated as {@link SendResult#retry}, except that
+     * {@link io.patchbay.wamp.InvalidOptionException} is treated as {@link SendResult#rejected}.
      */
     CompletionStage<SendResult> send(BridgeRecord record);
 
@@ -37,25 +36,23 @@ public interface Sink extends AutoCloseable {
 
     /**
      * Returns whether several records with the same topic and key may be in flight at once. Return
-     * {@code true} only if they cannot be reordered: when one fails, all later ones must fail too,
-     * which an {@link OrderingBarrier} ensures. The result must be constant.
+     * {@code true} only if they cannot be reordered: when one fails without being rejected, the
+     * later ones must fail too, which an {@link OrderingBarrier} ensures. The result must be
+     * constant.
      */
     default boolean supportsPipelining() {
         return false;
     }
 
     /**
-     * Declares that the mapping sends all records to one topic. If that topic is missing or not
-     * permitted, the records are not at fault, and the sink should request a retry instead of
-     * rejecting them. Called at most once, before the first record; must not block.
-     */
-    default void useFixedTopic() {}
-
-    /**
-     * Checks an idle sink, and returns why it could not send a record now, or empty if it could.
-     * The mapping is reported as failing until a later check or send succeeds. Called about every
-     * five seconds while no result is outstanding; may block, for example to reconnect. A sink
-     * needs this only if {@link BrokerConnection#currentError} does not cover it.
+     * Returns why the sink cannot send a record now or why a result is overdue, or empty if it
+     * knows no reason. The text should name the topic or partition. Called about every five seconds
+     * while the sink is idle or a result is overdue; may block, for example to reconnect, and may
+     * complete outstanding results.
+     *
+     * <p>An idle mapping is reported as failing until a later check or send succeeds. For an
+     * overdue result, the text replaces the bridge's generic one. A sink needs this only if {@link
+     * BrokerConnection#currentError} does not cover it.
      */
     default Optional<String> checkHealth() {
         return Optional.empty();

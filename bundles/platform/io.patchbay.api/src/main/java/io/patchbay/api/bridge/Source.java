@@ -20,8 +20,8 @@ public interface Source extends AutoCloseable {
     void resume();
 
     /**
-     * Returns the number of records at the broker that have not been passed to the handler yet, or
-     * 0 if unknown. Called from any thread; must not block.
+     * Returns the number of records at the broker from the oldest unfinished one on, or 0 if
+     * unknown. Called from any thread; must not block.
      */
     default long lag() {
         return 0;
@@ -35,6 +35,25 @@ public interface Source extends AutoCloseable {
      */
     default Optional<String> currentError() {
         return Optional.empty();
+    }
+
+    /**
+     * Returns why some topics or partitions cannot be consumed while the others can, or empty. The
+     * text names them and must not contain secrets. The bridge reports the mapping as degraded and
+     * keeps the source. Called from any thread; must not block.
+     */
+    default Optional<String> partialError() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns how many records may stay unacknowledged while they wait for a retry, or 0 (the
+     * default) if the broker keeps all later records for as long as the mapping waits. A broker
+     * that would drop them needs a limit, beyond which the bridge makes dead letters of the waiting
+     * records. The result must be constant.
+     */
+    default int maxWaitingRecords() {
+        return 0;
     }
 
     /**

@@ -12,29 +12,48 @@ class OrderingBarrierTest {
     private final OrderingBarrier barrier = new OrderingBarrier();
 
     @Test
-    void rejectsRecordsOnlyAfterFirstFailure() {
-        assertThat(barrier.failIfTripped(newRecord("1"))).isNull();
+    void failsOnlyLaterRecordsOfSameTopicAndKey() {
+        fail(SendResult.retry("away"));
 
-        assertThat(barrier.trip(newRecord("1"), new SendResult.Retry("away"))).isTrue();
-
-        assertThat(barrier.failIfTripped(newRecord("2"))).isEqualTo(SendResult.retry("away"));
-        assertThat(barrier.trip(newRecord("3"), new SendResult.Retry("later"))).isFalse();
-        assertThat(barrier.failIfTripped(newRecord("4"))).isEqualTo(SendResult.retry("away"));
+        assertThat(barrier.failIfTripped(newRecord("2", "a", 1)))
+                .isEqualTo(SendResult.unavailable("away"));
+        assertThat(barrier.failIfTripped(newRecord("3", "a", 2))).isNull();
+        assertThat(barrier.failIfTripped(newRecord("4", "b", 1))).isNull();
     }
 
     @Test
-    void recognizesRetriedRecords() {
-        barrier.failIfTripped(newRecord("accepted"));
-        barrier.trip(newRecord("1"), new SendResult.Retry("away"));
-        barrier.failIfTripped(newRecord("2"));
+    void ignoresRejectedRecord() {
+        fail(SendResult.rejected("too large"));
 
-        assertThat(barrier.hasFailed(newRecord("1"))).isTrue();
-        assertThat(barrier.hasFailed(newRecord("2"))).isTrue();
-        assertThat(barrier.hasFailed(newRecord("3"))).isFalse();
-        assertThat(barrier.hasFailed(newRecord("accepted"))).isFalse();
+        assertThat(barrier.failIfTripped(newRecord("2", "a", 1))).isNull();
     }
 
-    private static BridgeRecord newRecord(String id) {
-        return new BridgeRecord(id, "topic", null, List.of(), new byte[0], null, 0, Dict.EMPTY);
+    @Test
+    void releasesKeyOnRetry() {
+        fail(SendResult.unavailable("away"));
+
+        assertThat(barrier.failIfTripped(newRecord("1", "a", 1))).isNull();
+        assertThat(barrier.failIfTripped(newRecord("2", "a", 1))).isNull();
+    }
+
+    @Test
+    void repeatsRefusalUntilEndOfBatch() {
+        fail(SendResult.refused("missing"));
+        assertThat(barrier.failIfTripped(newRecord("2", "a", 1)))
+                .isEqualTo(SendResult.refused("missing"));
+
+        barrier.endBatch();
+
+        assertThat(barrier.failIfTripped(newRecord("3", "a", 1))).isNull();
+    }
+
+    private void fail(SendResult result) {
+        assertThat(barrier.failIfTripped(newRecord("1", "a", 1))).isNull();
+        barrier.onResult(newRecord("1", "a", 1), result);
+    }
+
+    private static BridgeRecord newRecord(String id, String topic, int key) {
+        return new BridgeRecord(
+                id, topic, new byte[] {(byte) key}, List.of(), new byte[0], null, 0, Dict.EMPTY);
     }
 }

@@ -93,7 +93,21 @@ public enum ProblemKind {
 
     /** A mapping that is not paused fails or makes no progress. Subject: the mapping. */
     BRIDGE_MAPPING_BLOCKED(
-            Severity.ERROR, "remove the cause; 'patchbay bridge status' shows the backlog"),
+            Severity.ERROR,
+            "remove the cause, or skip invalid records with a filter; the mapping then continues by itself"),
+
+    /** A mapping delivers only a part of its data. Subject: the mapping. */
+    BRIDGE_MAPPING_DEGRADED(
+            Severity.WARNING,
+            "remove the cause; 'patchbay bridge status' shows the backlog and the dead letters"),
+
+    /** An operator has paused a mapping. Subject: the mapping. */
+    BRIDGE_MAPPING_PAUSED(Severity.WARNING, "run 'patchbay bridge resume'"),
+
+    /** The dead letters of a mapping take half of their limit or more. Subject: the mapping. */
+    BRIDGE_DEAD_LETTERS_FILLING(
+            Severity.WARNING,
+            "run 'patchbay bridge dead-letter replay' or 'purge', or raise dead_letters.bytes_max"),
 
     /** A relay cannot reach its remote router. Subject: the relay and its realm. */
     RELAY_DOWN(Severity.WARNING, "check the remote router and the settings of the relay"),

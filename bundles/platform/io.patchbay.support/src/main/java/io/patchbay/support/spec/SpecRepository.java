@@ -225,7 +225,8 @@ public final class SpecRepository<T> {
     }
 
     /**
-     * Returns, by name, why each specification that exists is missing from {@link #all}. Unlike the {@link #quarantine}, this also reflects a {@link #load} and the edits of files.
+     * Returns, by name, why each specification that exists is missing from {@link #all}. Unlike the
+     * {@link #quarantine}, this also reflects a {@link #load} and the edits of files.
      */
     public synchronized Map<String, String> errors() {
         var errors = new TreeMap<>(unreadable);
@@ -336,7 +337,8 @@ public final class SpecRepository<T> {
 
     /** Creates the error for a name that is unknown or cannot be loaded. */
     public WampException notFound(String name) {
-        String problem = errors().containsKey(name) ? "is quarantined on this node" : "does not exist";
+        String problem =
+                errors().containsKey(name) ? "is quarantined on this node" : "does not exist";
         return error(ManagementError.NOT_FOUND, name, problem);
     }
 

@@ -1,0 +1,82 @@
+package io.patchbay.bridge;
+
+import io.patchbay.bridge.mapping.MappingHealth;
+import io.patchbay.bridge.mapping.RunningMapping;
+import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Gives every mapping that is not running, or is about to lose dead letters, a problem. */
+final class MappingProblems {
+    private static final Logger LOG = LoggerFactory.getLogger(MappingProblems.class);
+    private static final int DEAD_LETTER_WARNING_PERCENT = 50;
+
+    private MappingProblems() {}
+
+    /**
+     * Replaces the problems of all mappings.
+     *
+     * @param downLinks the links that are down, each of which is one problem for all its mappings
+     * @param otherErrors the errors that the mappings do not know themselves, by mapping name
+     */
+    static void report(
+            Collection<RunningMapping> mappings,
+            Set<String> downLinks,
+            Map<String, String> otherErrors,
+            ProblemReporter problems) {
+        var blocked = new HashMap<>(otherErrors);
+        var degraded = new HashMap<String, String>();
+        var paused = new HashMap<String, String>();
+        for (RunningMapping mapping : mappings) {
+            String name = mapping.spec().name();
+            MappingHealth health = mapping.health();
+            switch (health.state()) {
+                case RUNNING -> {}
+                case PAUSED ->
+                        paused.put(
+                                name,
+                                "the mapping delivers nothing"
+                                        + (health.error().isEmpty() ? "" : "; " + health.error()));
+                case DEGRADED -> degraded.put(name, health.error());
+                case FAILING -> {
+                    if (health.isLasting() && !downLinks.contains(mapping.spec().link())) {
+                        blocked.put(name, health.error());
+                    }
+                }
+            }
+        }
+        problems.replaceAll(ProblemKind.BRIDGE_MAPPING_BLOCKED, blocked);
+        problems.replaceAll(ProblemKind.BRIDGE_MAPPING_DEGRADED, degraded);
+        problems.replaceAll(ProblemKind.BRIDGE_MAPPING_PAUSED, paused);
+        reportDeadLetters(mappings, problems);
+    }
+
+    private static void reportDeadLetters(
+            Collection<RunningMapping> mappings, ProblemReporter problems) {
+        var filling = new HashMap<String, String>();
+        for (RunningMapping mapping : mappings) {
+            DeadLetterQueue queue = mapping.deadLetters;
+            if (queue.percentFull() >= DEAD_LETTER_WARNING_PERCENT) {
+                String name = mapping.spec().name();
+                String message =
+                        "the dead letters take more than half of their limit, "
+                                + (queue.dropped() > 0
+                                        ? "and some have already been dropped"
+                                        : "at which the oldest are dropped");
+                filling.put(name, message);
+                if (problems.raise(ProblemKind.BRIDGE_DEAD_LETTERS_FILLING, name, message)) {
+                    LOG.warn("Mapping {}: {}", name, message);
+                }
+            }
+        }
+        problems.replaceAll(ProblemKind.BRIDGE_DEAD_LETTERS_FILLING, filling);
+    }
+}

@@ -1,0 +1,285 @@
+package io.patchbay.bridge.delivery;
+
+import io.patchbay.api.bridge.SendResult.Failure;
+import io.patchbay.api.bridge.SendResult.Kind;
+import io.patchbay.bridge.support.DeliveryPolicy;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether a failure is the fault of its record. This is the table in {@code
+ * docs/guides/bridges.md}. Not thread-safe.
+ *
+ * <p>One answer rarely tells: a server returns the same error for a bad record as for a broken
+ * database. The model therefore compares records. A record becomes a <em>suspect</em> when it
+ * fails, another record is then sent successfully, and it fails again. If nothing succeeds, there
+ * are no suspects, and the mapping keeps its data.
+ */
+final class FailureModel {
+    /** This many rejections in a row are taken at their word. More point to the mapping. */
+    static final int MAX_REJECTIONS = 10;
+
+    /** How often a suspect may fail with an error that a retry could cure. */
+    static final int MAX_STRIKES = 10;
+
+    /** After this many faulty records in a row, any failure of their key counts as a rejection. */
+    private static final int FAULTY_KEY_RECORDS = 2;
+
+    private static final int FAILURES_BEFORE_PROBE = 3;
+    private static final long PROBE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long URGENT_PROBE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final ProbeRounds.Timing EAGER_PROBES =
+            new ProbeRounds.Timing(Duration.ofSeconds(1), Duration.ofSeconds(2));
+    private static final ProbeRounds.Timing RARE_PROBES =
+            new ProbeRounds.Timing(Duration.ofMillis(100), Duration.ofSeconds(10));
+
+    private static final long MIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    enum Verdict {
+        /** The record waits for another attempt. */
+        RETRY,
+        /** The record is at fault, and becomes a dead letter. */
+        FAULTY,
+        /** The record becomes a dead letter because of the mapping's retry limit. */
+        EXHAUSTED,
+        /** The record is dropped, because another attempt could deliver it twice. */
+        DROP
+    }
+
+    /** The attempts of one record. A tick is a value of the model's logical clock. */
+    static final class History {
+        private @Nullable Kind kind;
+        private String cause = "";
+        private Duration requestedDelay = Duration.ZERO;
+        private int failures;
+        private int limitedFailures;
+        private int backoffStep;
+        private int strikes;
+        private long sentTick;
+        private long failedTick;
+
+        /** Only the success of a record that was sent after this tick is new evidence. */
+        private long evidenceTick;
+
+        private long successesAtFirstFailure;
+
+        /** Whether another record has succeeded between the previous attempt and this one. */
+        private boolean followsSuccess;
+
+        private boolean isSuspect;
+
+        /** Returns how the model has treated the last failure, or {@code null} without one. */
+        @Nullable Kind kind() {
+            return kind;
+        }
+
+        String cause() {
+            return cause;
+        }
+
+        int failures() {
+            return failures;
+        }
+
+        /** Returns whether the record may have caused its last failure. */
+        boolean mayBeAtFault() {
+            return kind != null && kind != Kind.UNAVAILABLE && kind != Kind.THROTTLED;
+        }
+
+        /** Returns whether the destination has answered that it will not take the record. */
+        boolean isDeclined() {
+            return kind == Kind.REJECTED || kind == Kind.REFUSED;
+        }
+    }
+
+    /**
+     * The circumstances of a failure.
+     *
+     * @param isOverload whether the mapping's other attempts have caused a timeout
+     * @param isUrgent whether the record holds up valid records, or is about to fill the queue
+     * @param faultyRecords see {@link KeyQueue#faultyRecords}
+     * @param stuckKeys the number of keys that wait for a retry
+     */
+    record Context(boolean isOverload, boolean isUrgent, int faultyRecords, int stuckKeys) {}
+
+    private final DeliveryPolicy policy;
+    private long clock;
+    private long successes;
+
+    /** When the newest successful attempt was sent. */
+    private long successTick;
+
+    /** When a record last succeeded after a retriable error, which is typical of a flaky server. */
+    private long recoveryTick;
+
+    /**
+     * Whether the last doubtful failure has turned out to be its record's fault, so that the next
+     * is likely too.
+     */
+    private boolean expectsFaultyRecords;
+
+    private long rejectionsLeft = MAX_REJECTIONS;
+    private boolean isRunConfirmed;
+    private int unexplainedFailures;
+
+    FailureModel(DeliveryPolicy policy) {
+        this.policy = policy;
+    }
+
+    /** Takes no rejection at its word until a record has succeeded. */
+    void distrust() {
+        rejectionsLeft = 0;
+    }
+
+    void onSend(History record) {
+        record.sentTick = ++clock;
+        record.followsSuccess = hasNewEvidence(record);
+        record.evidenceTick = Math.max(record.evidenceTick, successTick);
+    }
+
+    private boolean hasNewEvidence(History record) {
+        return record.mayBeAtFault() && successTick > record.evidenceTick;
+    }
+
+    void onSuccess(History record) {
+        successes++;
+        successTick = Math.max(successTick, record.sentTick);
+        if (record.mayBeAtFault() && !record.isDeclined()) {
+            recoveryTick = ++clock;
+        }
+        expectsFaultyRecords &= !record.mayBeAtFault();
+        rejectionsLeft = MAX_REJECTIONS;
+        isRunConfirmed = false;
+        unexplainedFailures = 0;
+    }
+
+    /** Records the success of a record that follows a run of failed ones of the given length. */
+    void onSuccessAfterRun(long length) {
+        var probe = new History();
+        onSend(probe);
+        onSuccess(probe);
+        rejectionsLeft += length;
+        isRunConfirmed = true;
+    }
+
+    Verdict onFailure(History record, Failure failure, Context context) {
+        Kind kind = classify(failure.kind(), context);
+        boolean isFlaky = recoveryTick > record.failedTick;
+        update(record, kind, failure);
+        if (!policy.isAtLeastOnce() && failure.kind() != Kind.THROTTLED && kind != Kind.REFUSED) {
+            return kind == Kind.REJECTED ? Verdict.FAULTY : Verdict.DROP;
+        }
+        boolean isFaulty =
+                switch (kind) {
+                    case REJECTED ->
+                            record.isSuspect || (record.failures == 1 && rejectionsLeft-- > 0);
+                    case REFUSED -> record.isSuspect || (isRunConfirmed && rejectionsLeft-- > 0);
+                    case RETRIABLE, TIMED_OUT ->
+                            record.isSuspect && !isFlaky && strike(record, context);
+                    case UNAVAILABLE, THROTTLED -> false;
+                };
+        if (isFaulty) {
+            expectsFaultyRecords |= kind != Kind.REJECTED;
+            return Verdict.FAULTY;
+        }
+        boolean isLimited =
+                policy.retryLimit() > 0 && !record.isDeclined() && kind != Kind.THROTTLED;
+        return isLimited && ++record.limitedFailures > policy.retryLimit()
+                ? Verdict.EXHAUSTED
+                : Verdict.RETRY;
+    }
+
+    private static Kind classify(Kind reported, Context context) {
+        if (context.isOverload) {
+            return Kind.THROTTLED;
+        }
+        boolean isOutage = reported == Kind.UNAVAILABLE || reported == Kind.THROTTLED;
+        return !isOutage && context.faultyRecords >= FAULTY_KEY_RECORDS ? Kind.REJECTED : reported;
+    }
+
+    private void update(History record, Kind kind, Failure failure) {
+        if (record.failures++ == 0) {
+            record.successesAtFirstFailure = successes;
+        }
+        if (!record.mayBeAtFault()) {
+            record.evidenceTick = clock;
+        }
+        // Evidence about one kind of failure says nothing about another.
+        boolean isSameKind = record.kind == kind;
+        record.kind = kind;
+        record.cause = failure.cause();
+        record.requestedDelay = failure.delay();
+        record.failedTick = ++clock;
+        boolean wasSuspect = record.isSuspect;
+        record.isSuspect =
+                record.mayBeAtFault() && (record.followsSuccess || (wasSuspect && isSameKind));
+        // A suspect starts a new backoff, so that its verdict does not take the longest delays.
+        record.backoffStep = record.isSuspect && !wasSuspect ? 1 : record.backoffStep + 1;
+        unexplainedFailures += record.mayBeAtFault() && !record.isSuspect ? 1 : 0;
+    }
+
+    /** Counts a failure against a suspect, and returns whether it was its last attempt. */
+    private boolean strike(History record, Context context) {
+        boolean isHurried =
+                context.faultyRecords > 0 || (context.isUrgent && record.kind == Kind.TIMED_OUT);
+        record.strikes += isHurried ? MAX_STRIKES / 2 : 1;
+        // One success in the middle of an outage must not condemn the records of all keys.
+        boolean isException =
+                record.followsSuccess
+                        || successes - record.successesAtFirstFailure >= context.stuckKeys;
+        boolean hasOwnLimit = policy.retryLimit() > 0 && !context.isUrgent;
+        return record.strikes >= MAX_STRIKES && isException && !hasOwnLimit;
+    }
+
+    /**
+     * Returns whether an attempt ahead of the backoff would bring the verdict on a record nearer.
+     */
+    boolean needsAttempt(History record, boolean isUrgent) {
+        if (!record.requestedDelay.isZero()) {
+            return false;
+        }
+        return record.isSuspect
+                ? isUrgent && (record.strikes < MAX_STRIKES || hasNewEvidence(record))
+                : hasNewEvidence(record);
+    }
+
+    long retryDelayNanos(History record) {
+        return record.requestedDelay.isZero()
+                ? policy.backoff().jitteredDelayNanos(record.backoffStep)
+                : Math.clamp(
+                        TimeUnit.NANOSECONDS.convert(record.requestedDelay),
+                        MIN_DELAY_NANOS,
+                        MAX_DELAY_NANOS);
+    }
+
+    /** Returns whether everything fails, so that retrying every key would only add load. */
+    boolean isBlocked() {
+        return unexplainedFailures > MAX_REJECTIONS;
+    }
+
+    /**
+     * Returns how later records may be tried ahead of a failed one, or {@code null} if they may
+     * not. Without such probes, a mapping with a single key could never find a suspect. They are
+     * rare unless the record was rejected, because an outage is then the more likely cause.
+     */
+    ProbeRounds.@Nullable Timing probeTiming(
+            History record, long stuckNanos, boolean isQueueFilling) {
+        if (!record.mayBeAtFault() || (record.isSuspect && record.strikes < MAX_STRIKES)) {
+            return null;
+        }
+        if (record.kind == Kind.REJECTED) {
+            return EAGER_PROBES;
+        }
+        if (expectsFaultyRecords) {
+            return RARE_PROBES;
+        }
+        long delay = isQueueFilling ? URGENT_PROBE_DELAY_NANOS : PROBE_DELAY_NANOS;
+        return stuckNanos >= delay && (record.failures >= FAILURES_BEFORE_PROBE || isBlocked())
+                ? RARE_PROBES
+                : null;
+    }
+}

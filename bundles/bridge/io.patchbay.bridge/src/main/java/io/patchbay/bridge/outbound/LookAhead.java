@@ -1,0 +1,116 @@
+package io.patchbay.bridge.outbound;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.delivery.DeliveryWindow;
+import io.patchbay.bridge.delivery.DeliveryWindow.ProbeAdvice;
+import io.patchbay.bridge.delivery.OrderingKey;
+import io.patchbay.bridge.queue.Outbox;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Searches the outbox beyond a window of failed events for one that the destination accepts. That
+ * tells a long run of bad events from a broken mapping without giving up any of them. The event
+ * stays queued, and is sent again in its turn. Confined to the dispatcher's thread.
+ */
+final class LookAhead {
+    private final Outbox outbox;
+    private final OutboundConverter converter;
+    private final DeliveryWindow<?> window;
+    private final Function<BridgeRecord, CompletionStage<SendResult>> sender;
+    private final Runnable onResult;
+
+    /** The last event that was tried or skipped, and the number of such events. */
+    private Outbox.@Nullable Entry position;
+
+    private long distance;
+    private @Nullable Probe probe;
+
+    private record Probe(Outbox.Entry entry, CompletableFuture<SendResult> result) {}
+
+    LookAhead(
+            Outbox outbox,
+            OutboundConverter converter,
+            DeliveryWindow<?> window,
+            Function<BridgeRecord, CompletionStage<SendResult>> sender,
+            Runnable onResult) {
+        this.outbox = outbox;
+        this.converter = converter;
+        this.window = window;
+        this.sender = sender;
+        this.onResult = onResult;
+    }
+
+    boolean isIdle() {
+        return probe == null;
+    }
+
+    /** Takes one step if the window asks for it, and returns whether it did. */
+    boolean poll() throws IOException {
+        Probe sent = probe;
+        if (sent == null) {
+            if (position != null && !window.isFull()) {
+                restart();
+            }
+            return window.isLookingAhead() && tryNext();
+        }
+        if (!sent.result.isDone()) {
+            return false;
+        }
+        probe = null;
+        if (!(sent.result.resultNow() instanceof SendResult.Failure failure)) {
+            window.onLookAheadSucceeded(distance);
+            restart();
+        } else if (failure.kind() == SendResult.Kind.UNAVAILABLE
+                || failure.kind() == SendResult.Kind.THROTTLED) {
+            window.endLookAhead();
+        } else {
+            pass(sent.entry);
+        }
+        return true;
+    }
+
+    private boolean tryNext() throws IOException {
+        Outbox.Entry entry = outbox.peek(position);
+        if (entry == null) {
+            window.endLookAhead();
+            return false;
+        }
+        BridgeRecord record;
+        try {
+            record = converter.preview(entry.id(), entry.event());
+        } catch (ConversionException | StackOverflowError e) {
+            record = null;
+        } catch (RuntimeException | LinkageError e) {
+            window.endLookAhead(); // the event is not at fault, so the next round tries it again
+            return false;
+        }
+        ProbeAdvice advice =
+                record == null ? ProbeAdvice.SKIP : window.adviseProbe(OrderingKey.of(record));
+        if (record != null && advice == ProbeAdvice.SEND) {
+            probe = new Probe(entry, sender.apply(record).toCompletableFuture());
+            probe.result.thenRun(onResult);
+        } else if (advice == ProbeAdvice.SKIP) {
+            pass(entry);
+        }
+        return advice != ProbeAdvice.WAIT;
+    }
+
+    private void pass(Outbox.Entry entry) {
+        position = entry;
+        distance++;
+    }
+
+    private void restart() {
+        position = null;
+        distance = 0;
+    }
+}

@@ -1,0 +1,322 @@
+package io.patchbay.bridge.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.SendResult.Kind;
+import io.patchbay.bridge.support.DeliveryPolicy;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.concurrent.Backoff;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Runs the failure model with the default settings against a destination in simulated time. */
+class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
+    private static final long MILLI = 1_000_000;
+    private static final long TIMEOUT = 60_000 * MILLI;
+    private static final int UNIQUE = Integer.MAX_VALUE;
+
+    private record Answer(long time, long order, Delivery<Integer> delivery, SendResult result) {}
+
+    private final Queue<Answer> answers =
+            new PriorityQueue<>(
+                    Comparator.comparingLong(Answer::time).thenComparingLong(Answer::order));
+    private final List<Integer> accepted = new ArrayList<>();
+    private final List<Integer> delivered = new ArrayList<>();
+    private final List<Integer> deadLetters = new ArrayList<>();
+    private IntFunction<SendResult> destination = record -> SendResult.ACCEPTED;
+    private IntToLongFunction latency = record -> MILLI;
+    private DeliveryWindow<Integer> window;
+    private int keys;
+    private int maxWaiting;
+    private int published;
+    private int read;
+    private int attempts;
+    private long now;
+
+    @Override
+    public void onDelivered(Integer record) {
+        delivered.add(record);
+    }
+
+    @Override
+    public void onDeadLetter(Integer record, String cause) {
+        deadLetters.add(record);
+    }
+
+    @Override
+    public void onDropped(Integer record) {
+        throw new AssertionError("dropped " + record);
+    }
+
+    @Override
+    public String destinationOf(Integer record) {
+        return "topic t" + record % keys;
+    }
+
+    @Override
+    public boolean isBufferFull() {
+        return false;
+    }
+
+    @Override
+    public int maxWaitingRecords() {
+        return maxWaiting;
+    }
+
+    private void open(int keyCount, int maxRate) {
+        keys = keyCount;
+        var backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30));
+        window =
+                new DeliveryWindow<>(
+                        this,
+                        new DeliveryPolicy(true, backoff, 0, Duration.ZERO, 16, maxRate),
+                        false,
+                        new MappingStats(),
+                        () -> now);
+    }
+
+    private void failWith(Kind kind, IntPredicate isAffected) {
+        destination =
+                record ->
+                        isAffected.test(record)
+                                ? new SendResult.Failure(kind, "broken", Duration.ZERO)
+                                : SendResult.ACCEPTED;
+    }
+
+    private void repair() {
+        destination = record -> SendResult.ACCEPTED;
+    }
+
+    private void run(int newRecords, int seconds) {
+        published += newRecords;
+        long end = now + seconds * 1000 * MILLI;
+        while (now < end) {
+            while (!answers.isEmpty() && answers.element().time <= now) {
+                Answer answer = answers.remove();
+                if (answer.result instanceof SendResult.Failure failure) {
+                    window.fail(answer.delivery, failure);
+                } else {
+                    window.succeed(answer.delivery);
+                }
+            }
+            for (; read < published && !window.isFull(); read++) {
+                window.add(new OrderingKey("t" + read % keys, null), read, read);
+            }
+            for (var delivery = window.next(); delivery != null; delivery = window.next()) {
+                send(delivery);
+            }
+            assertThat(window.idleNanos()).as("the owner must not spin").isPositive();
+            now =
+                    Math.min(
+                            now + window.idleNanos(),
+                            answers.isEmpty() ? end : answers.element().time);
+        }
+    }
+
+    private void send(Delivery<Integer> delivery) {
+        long duration = latency.applyAsLong(delivery.record());
+        SendResult result =
+                duration > TIMEOUT
+                        ? SendResult.timedOut("timeout")
+                        : destination.apply(delivery.record());
+        if (result == SendResult.ACCEPTED) {
+            accepted.add(delivery.record());
+        }
+        answers.add(new Answer(now + Math.min(duration, TIMEOUT), attempts++, delivery, result));
+    }
+
+    private void assertAcceptedOnceAndInOrder() {
+        assertThat(accepted).hasSize(published - deadLetters.size());
+        assertThat(
+                        accepted.stream()
+                                .collect(Collectors.groupingBy(record -> record % keys))
+                                .values())
+                .allSatisfy(records -> assertThat(records).isSorted());
+    }
+
+    @AfterEach
+    void everyRecordHasExactlyOneOutcome() {
+        assertThat(
+                        Stream.of(delivered, deadLetters, window.close())
+                                .flatMap(List::stream)
+                                .sorted()
+                                .toList())
+                .isEqualTo(IntStream.range(0, read).boxed().toList());
+    }
+
+    private static Stream<Arguments> withKeys(Kind... kinds) {
+        return Stream.of(kinds)
+                .flatMap(kind -> Stream.of(1, 7, UNIQUE).map(count -> Arguments.of(kind, count)));
+    }
+
+    static Stream<Arguments> allFailures() {
+        return withKeys(Kind.values());
+    }
+
+    static Stream<Arguments> recordFailures() {
+        return withKeys(Kind.REJECTED, Kind.REFUSED, Kind.RETRIABLE, Kind.TIMED_OUT);
+    }
+
+    @ParameterizedTest
+    @MethodSource("allFailures")
+    void keepsDataWhileEverythingFails(Kind kind, int keyCount) {
+        open(keyCount, 0);
+        run(10, 1);
+        failWith(kind, record -> true);
+        run(300, 600);
+        assertThat(window.stall().isPartial()).isFalse();
+        assertThat(window.stall().description()).matches("topic t\\d+: broken");
+
+        repair();
+        run(0, 60);
+        assertThat(deadLetters).hasSize(kind == Kind.REJECTED ? FailureModel.MAX_REJECTIONS : 0);
+        assertThat(delivered).hasSize(published - deadLetters.size());
+        assertThat(window.stall()).isNull();
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordFailures")
+    void deadLettersOneBadRecord(Kind kind, int keyCount) {
+        open(keyCount, 0);
+        failWith(kind, record -> record == 3);
+        run(150, 1);
+        run(150, 120);
+        assertThat(deadLetters).containsExactly(3);
+        assertAcceptedOnceAndInOrder();
+        assertThat(window.stall()).isNull();
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordFailures")
+    void getsPastRunOfBadRecords(Kind kind, int keyCount) {
+        open(keyCount, 0);
+        failWith(kind, record -> record < 200);
+        run(600, 300);
+        assertThat(deadLetters).hasSize(200).allMatch(record -> record < 200);
+        assertAcceptedOnceAndInOrder();
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordFailures")
+    void keepsPaceWithBacklogDespiteScatteredBadRecords(Kind kind, int keyCount) {
+        open(keyCount, 0);
+        failWith(kind, record -> record % 14 == 0);
+        run(30_000, 120);
+        assertThat(read).isEqualTo(published);
+        assertThat(deadLetters).allMatch(record -> record % 14 == 0);
+    }
+
+    @Test
+    void getsPastRunThatExceedsTheWindow() {
+        open(1, 0);
+        failWith(Kind.REJECTED, record -> record < DeliveryWindow.MAX_RECORDS + 12);
+        run(DeliveryWindow.MAX_RECORDS + 20, 600);
+        assertThat(delivered).hasSize(8);
+    }
+
+    @Test
+    void keepsRejectedRecordsOfDistrustedConnector() {
+        open(1, 0);
+        window.distrust();
+        failWith(Kind.REJECTED, record -> true);
+        run(100, 60);
+        assertThat(deadLetters).isEmpty();
+    }
+
+    @Test
+    void sendsProbeAgainIfItOvertookValidRecords() {
+        open(1, 0);
+        failWith(Kind.RETRIABLE, record -> record == 0 && accepted.isEmpty());
+        run(3, 60);
+        assertThat(accepted).containsExactly(1, 0, 1, 2);
+    }
+
+    @Test
+    void keepsDataIfOneRecordSucceedsDuringAnOutage() {
+        open(UNIQUE, 0);
+        failWith(Kind.RETRIABLE, record -> record != 200);
+        run(300, 600);
+        assertThat(deadLetters).isEmpty();
+    }
+
+    @Test
+    void makesNoDeadLettersForFlakyDestination() {
+        open(UNIQUE, 0);
+        var random = new Random(1);
+        failWith(Kind.RETRIABLE, record -> random.nextInt(10) < 3);
+        run(30_000, 600);
+        assertThat(delivered).hasSize(published);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, UNIQUE})
+    void continuesPastPartialOutageUntilWindowIsUsedUp(int keyCount) {
+        open(keyCount, 0);
+        failWith(Kind.UNAVAILABLE, record -> record % keys == 0);
+        run(100, 10);
+        assertThat(window.stall()).isEqualTo(new Stall("topic t0: broken", true));
+        run(DeliveryWindow.MAX_SPAN, 60);
+        assertThat(read)
+                .isEqualTo(
+                        keyCount == 2
+                                ? 2 * DeliveryWindow.MAX_RECORDS - 1
+                                : DeliveryWindow.MAX_SPAN + 1);
+        assertThat(window.stall().isPartial()).isFalse();
+
+        repair();
+        run(0, 120);
+        assertThat(delivered).hasSize(published);
+    }
+
+    @Test
+    void deadLettersWaitingRecordsIfSourceCannotWait() {
+        open(2, 0);
+        maxWaiting = 10;
+        failWith(Kind.UNAVAILABLE, record -> record % 2 == 0);
+        run(20, 10);
+        assertThat(deadLetters).isEmpty();
+        run(180, 2);
+        assertThat(deadLetters).hasSize(90);
+        assertThat(delivered).hasSize(100);
+    }
+
+    @Test
+    void drainsBacklogAtThePaceOfSerialReceiver() {
+        open(UNIQUE, 0);
+        long[] busyUntil = {0};
+        latency =
+                record -> {
+                    busyUntil[0] = Math.max(busyUntil[0], now) + 10_000 * MILLI;
+                    return busyUntil[0] - now;
+                };
+        run(200, 2400);
+        assertThat(delivered).hasSize(200);
+    }
+
+    @Test
+    void limitsRate() {
+        open(UNIQUE, 100);
+        run(5000, 10);
+        assertThat(attempts).isBetween(990, 1010);
+    }
+}
