@@ -85,9 +85,14 @@ final class BrokerProcess implements AutoCloseable {
 
     /** Waits until the log contains the given text. */
     void awaitLog(Path log, String text) {
+        awaitLog(log, text, 0);
+    }
+
+    /** Waits until the log contains the given text after its first {@code skip} characters. */
+    void awaitLog(Path log, String text, int skip) {
         long deadline = System.nanoTime() + START_TIMEOUT_S * 1_000_000_000L;
         try {
-            while (!Files.readString(log).contains(text)) {
+            while (Files.readString(log).indexOf(text, skip) < 0) {
                 if (!process.isAlive() || System.nanoTime() > deadline) {
                     close();
                     throw new IllegalStateException(
@@ -156,6 +161,24 @@ final class BrokerProcess implements AutoCloseable {
                 // Try another port.
             }
         }
+    }
+
+    /** Sends SIGHUP to the program that {@link #startProgram} has started. */
+    void hangUp(String program) throws IOException {
+        long pid =
+                process.children()
+                        .filter(child -> child.info().command().orElse("").endsWith(program))
+                        .findFirst()
+                        .orElseThrow()
+                        .pid();
+        new ProcessBuilder("sh", "-c", "kill -HUP " + pid).start().onExit().join();
+    }
+
+    /** Sends SIGTERM and waits until the process has exited. */
+    void terminate() {
+        // Process.destroy would also close the standard input, which halts the child.
+        process.toHandle().destroy();
+        process.onExit().join();
     }
 
     /** Kills the process and its descendants without a graceful shutdown. */

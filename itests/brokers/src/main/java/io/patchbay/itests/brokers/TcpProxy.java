@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A TCP proxy to a local port that can simulate network faults. Thread-safe. */
@@ -20,6 +21,7 @@ public final class TcpProxy implements AutoCloseable {
     private volatile int targetPort;
     private final ClientIdentifier identifier;
     private volatile boolean isBlocked;
+    private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
     /** Names a client by the first bytes that it sends. Those bytes are forwarded nevertheless. */
     public interface ClientIdentifier {
@@ -86,6 +88,26 @@ public final class TcpProxy implements AutoCloseable {
         blockedClients.clear();
     }
 
+    /** Holds back the data of all connections, old and new, until {@link #resume} is called. */
+    public synchronized void pause() {
+        if (resumed.isDone()) {
+            resumed = new CompletableFuture<>();
+        }
+    }
+
+    /** Forwards data again, including what was held back. */
+    public void resume() {
+        resumed.complete(null);
+    }
+
+    private void forward(InputStream in, Socket to) throws IOException {
+        var buffer = new byte[16_384];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            resumed.join();
+            to.getOutputStream().write(buffer, 0, count);
+        }
+    }
+
     private void accept() {
         try {
             while (true) {
@@ -124,7 +146,7 @@ public final class TcpProxy implements AutoCloseable {
                 in.reset();
                 in.mark(0); // stops retaining what has been read
                 if (!blockedClients.contains(name)) {
-                    in.transferTo(target.getOutputStream());
+                    forward(in, target);
                 }
             } catch (IOException e) {
                 // One side disconnected, or the target is unreachable.
@@ -135,7 +157,7 @@ public final class TcpProxy implements AutoCloseable {
 
         private void forwardResponses() {
             try {
-                target.getInputStream().transferTo(client.getOutputStream());
+                forward(target.getInputStream(), client);
             } catch (IOException e) {
                 // One side disconnected.
             } finally {
@@ -168,5 +190,6 @@ public final class TcpProxy implements AutoCloseable {
     public void close() {
         close(server);
         block();
+        resume();
     }
 }
