@@ -5,11 +5,9 @@ import static io.patchbay.bridge.kafka.OffsetReset.await;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
 /** Prepares the consumer group of a mapping. Only the broker expires offsets. Methods block. */
-record ConsumerGroup(Admin admin, ConsumerSettings settings) {
+record ConsumerGroup(KafkaClusterClient cluster, Admin admin, ConsumerSettings settings) {
 
     /**
      * Adapts the committed offsets to the topics of the mapping, before its consumer joins.
@@ -63,12 +61,17 @@ record ConsumerGroup(Admin admin, ConsumerSettings settings) {
             return Map.of();
         }
         var request = new HashMap<TopicPartition, OffsetSpec>();
-        for (TopicDescription topic :
-                await(admin.describeTopics(topics).allTopicNames()).values()) {
-            for (TopicPartitionInfo info : topic.partitions()) {
-                request.put(
-                        new TopicPartition(topic.name(), info.partition()), OffsetSpec.latest());
+        // A partition whose end is unknown now is later read from its beginning, which loses
+        // nothing.
+        for (TopicState topic : cluster.awaitTopics(topics)) {
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                if (topic.mayRead() && topic.fault(partition).isEmpty()) {
+                    request.put(new TopicPartition(topic.topic(), partition), OffsetSpec.latest());
+                }
             }
+        }
+        if (request.isEmpty()) {
+            return Map.of();
         }
         var ends = new HashMap<TopicPartition, Long>();
         var commits = new HashMap<TopicPartition, OffsetAndMetadata>();

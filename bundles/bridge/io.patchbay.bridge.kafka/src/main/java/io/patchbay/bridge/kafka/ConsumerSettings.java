@@ -130,9 +130,12 @@ record ConsumerSettings(
         return Long.parseLong(String.valueOf(config.get(key)).strip());
     }
 
-    void subscribe(Consumer<?, ?> consumer, ConsumerRebalanceListener listener) {
+    void subscribe(
+            Consumer<?, ?> consumer,
+            List<String> usableTopics,
+            ConsumerRebalanceListener listener) {
         if (pattern == null) {
-            consumer.subscribe(topics, listener);
+            consumer.subscribe(usableTopics, listener);
         } else {
             consumer.subscribe(pattern, listener);
         }

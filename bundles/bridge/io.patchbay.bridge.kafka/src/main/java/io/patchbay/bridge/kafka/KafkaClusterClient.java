@@ -13,7 +13,7 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.SslAuthenticationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,7 +142,10 @@ final class KafkaClusterClient implements AutoCloseable {
 
     /** Asks a broker about topics. The future does not fail, and completes within five seconds. */
     CompletableFuture<List<TopicState>> describeTopics(Collection<String> topics) {
-        var options = new DescribeTopicsOptions().timeoutMs(REQUEST_TIMEOUT_MS);
+        var options =
+                new DescribeTopicsOptions()
+                        .includeAuthorizedOperations(true)
+                        .timeoutMs(REQUEST_TIMEOUT_MS);
         List<CompletableFuture<TopicState>> states =
                 healthCheck
                         .admin()
@@ -167,30 +170,25 @@ final class KafkaClusterClient implements AutoCloseable {
                                         : TopicState.of(topic, failure)));
         // An admin client whose thread has died does not even time out.
         return state.completeOnTimeout(
-                TopicState.of(topic, TopicState.Status.UNKNOWN),
+                TopicState.of(topic, new TimeoutException()),
                 REQUEST_TIMEOUT_MS,
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Throws unless all topics exist. Blocks. */
-    void requireTopics(Collection<String> topics) throws Exception {
-        try {
-            healthCheck
-                    .admin()
-                    .describeTopics(
-                            topics, new DescribeTopicsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
-                    .allTopicNames()
-                    .get();
-        } catch (ExecutionException e) {
-            if (KafkaErrorClassifier.unwrap(e) instanceof UnknownTopicOrPartitionException) {
-                throw new UnknownTopicOrPartitionException("no such topic among " + topics);
+    /** Returns the states of topics, or throws if no broker answers. Blocks. */
+    List<TopicState> awaitTopics(Collection<String> topics) throws IOException {
+        List<TopicState> states = describeTopics(topics).join();
+        for (TopicState state : states) {
+            Throwable failure = state.failure();
+            if (failure != null && state.status() == TopicState.Status.UNKNOWN) {
+                throw new IOException(describe(failure), failure);
             }
-            throw new IOException(describe(e), e);
         }
+        return states;
     }
 
     ConsumerGroup group(ConsumerSettings settings) {
-        return new ConsumerGroup(healthCheck.admin(), settings);
+        return new ConsumerGroup(this, healthCheck.admin(), settings);
     }
 
     List<Map<String, Object>> resetOffsets(ConsumerSettings settings, ConfigReader position)

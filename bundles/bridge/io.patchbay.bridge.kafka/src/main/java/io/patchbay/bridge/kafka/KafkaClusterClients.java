@@ -60,8 +60,10 @@ record KafkaClusterClients(
             throws Exception {
         KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         var settings = ConsumerSettings.of(mapping, shard, options, cluster.clientConfig());
-        cluster.requireTopics(settings.topics());
-        return new KafkaSource(settings, cluster.group(settings).prepare(previous), handler)
+        var topics =
+                new TopicMonitor(
+                        settings, cluster.awaitTopics(settings.topics()), cluster::describeTopics);
+        return new KafkaSource(settings, topics, cluster.group(settings).prepare(previous), handler)
                 .start();
     }
 

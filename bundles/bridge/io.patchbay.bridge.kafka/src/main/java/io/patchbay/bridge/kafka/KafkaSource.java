@@ -19,6 +19,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.Header;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,9 +50,10 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final long COMMIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_NAMED_FAULTS = 10;
     private static final int ERROR_BACKOFF_MS = 1000;
     private static final long UNBLOCK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(15);
-    private static final Duration LAG_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration METADATA_TIMEOUT = Duration.ofMillis(500);
 
     private final ConsumerSettings settings;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -67,23 +68,32 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     /** The partitions whose next record cannot be read, with the cause. They are paused. */
     private final Map<TopicPartition, String> blockedPartitions = new ConcurrentHashMap<>();
 
-    /** The positions in the last assignment, which outlive a loss of membership. */
-    private final Map<TopicPartition, Long> positions = new HashMap<>();
+    private final TopicMonitor topics;
+    private final ConsumerLag lag;
 
+    private List<String> subscribedTopics = List.of();
     private long nextUnblock;
     private long nextTasks = System.nanoTime();
     private boolean isMember;
     private boolean hasFetched;
     private boolean isPaused;
-    private volatile long lag;
+    private volatile Faults faults = new Faults("", false);
     private volatile String currentError = "";
     private volatile String commitError = "";
     private volatile boolean isPauseRequested;
     private volatile boolean isClosed;
     private volatile boolean hasFailed;
 
+    /** Describes what cannot be read, and whether that is everything. */
+    private record Faults(String text, boolean isTotal) {
+        Optional<String> textIf(boolean total) {
+            return text.isEmpty() || total != isTotal ? Optional.empty() : Optional.of(text);
+        }
+    }
+
     KafkaSource(
             ConsumerSettings settings,
+            TopicMonitor topics,
             Map<TopicPartition, Long> startOffsets,
             RecordHandler handler) {
         this.settings = settings;
@@ -95,7 +105,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         this.responseLimit = settings.newResponseLimit(limits::bufferedBytes);
         this.consumer = settings.open(responseLimit);
         this.handler = handler;
-        this.startPositions = new StartPositions(consumer, settings, handler, startOffsets);
+        this.topics = topics;
+        this.lag = new ConsumerLag(consumer);
+        this.startPositions = new StartPositions(consumer, topics, settings, handler, startOffsets);
         Thread.Builder builder = Thread.ofPlatform().daemon().name("kafka-" + settings.name());
         this.thread = KafkaClientFactory.create(responseLimit, () -> builder.unstarted(this));
     }
@@ -103,13 +115,19 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     KafkaSource start() {
         try {
             limits.install(consumer);
-            settings.subscribe(consumer, this);
+            subscribe();
         } catch (RuntimeException e) {
             consumer.close(CloseOptions.timeout(Duration.ZERO));
             throw e;
         }
+        reportFaults();
         thread.start();
         return this;
+    }
+
+    private void subscribe() {
+        subscribedTopics = topics.usableTopics();
+        settings.subscribe(consumer, subscribedTopics, this);
     }
 
     @Override
@@ -148,6 +166,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         runDueTasks();
         ConsumerRecords<byte[], byte[]> records;
         try {
+            checkTopics();
             applyPause();
             limits.startPoll();
             records = poll();
@@ -166,12 +185,59 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     private ConsumerRecords<byte[], byte[]> poll() {
+        if (settings.pattern() == null && subscribedTopics.isEmpty()) {
+            LockSupport.parkNanos(this, POLL_TIMEOUT.toNanos());
+            return ConsumerRecords.empty();
+        }
         try {
             return consumer.poll(isPaused ? Duration.ZERO : POLL_TIMEOUT);
         } catch (InvalidOffsetException e) {
             startPositions.seek(e);
+            updatePausedPartitions();
+            return ConsumerRecords.empty();
+        } catch (TopicAuthorizationException e) {
+            if (e.unauthorizedTopics().isEmpty()) {
+                throw e;
+            }
+            if (!deny(e)) {
+                LockSupport.parkNanos(this, POLL_TIMEOUT.toNanos());
+            }
             return ConsumerRecords.empty();
         }
+    }
+
+    /** Stops reading the refused topics, and returns whether the refusal is new. */
+    private boolean deny(TopicAuthorizationException refusal) {
+        boolean isNew = topics.deny(refusal.unauthorizedTopics());
+        updatePausedPartitions();
+        reportFaults();
+        return isNew;
+    }
+
+    /** Follows the topics and partitions that have gone or returned. */
+    private void checkTopics() {
+        if (topics.update(consumer::assignment)) {
+            reportFaults();
+            if (!subscribedTopics.equals(topics.usableTopics())) {
+                subscribe();
+            }
+            startPositions.seekDeferred();
+            updatePausedPartitions();
+        }
+    }
+
+    private void reportFaults() {
+        var all = new ArrayList<>(topics.faults());
+        all.addAll(blockedPartitions.values());
+        String text = String.join("; ", all.subList(0, Math.min(all.size(), MAX_NAMED_FAULTS)));
+        if (all.size() > MAX_NAMED_FAULTS) {
+            text += "; and " + (all.size() - MAX_NAMED_FAULTS) + " more";
+        }
+        if (!text.isEmpty() && !text.equals(faults.text())) {
+            LOG.warn("Mapping {}: cannot consume from Kafka: {}; retrying", settings.name(), text);
+        }
+        long blocked = blockedPartitions.keySet().stream().filter(topics::isReadable).count();
+        faults = new Faults(text, topics.readablePartitions() <= blocked);
     }
 
     /**
@@ -185,7 +251,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         trackPositions();
         commitError = tryCommit();
         try {
-            updateLag();
+            lag.update(isMember && currentError.isEmpty(), topics::isReadable);
             updateMemory();
         } catch (KafkaException e) {
             LOG.debug("Mapping {}: failed to query the partitions", settings.name(), e);
@@ -200,10 +266,13 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
      */
     private void trackPositions() {
         for (TopicPartition partition : consumer.assignment()) {
+            if (startPositions.isDeferred(partition)) {
+                continue;
+            }
             try {
                 long position = consumer.position(partition, Duration.ZERO);
-                positions.put(partition, position);
                 tracker(partition).setPosition(position);
+                lag.track(partition, tracker(partition).committableOffset(), position);
             } catch (KafkaException e) {
                 LOG.trace(
                         "Mapping {}: partition {} has no position yet",
@@ -231,7 +300,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     private void updateMemory() {
-        memory.set(hasFetched || lag > 0 ? estimateFetchBuffers() : 0);
+        memory.set(hasFetched || lag.get() > 0 ? estimateFetchBuffers() : 0);
         hasFetched = false;
     }
 
@@ -240,7 +309,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             // Only a new assignment makes the consumer discard the fetch that it failed to read.
             nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
             consumer.unsubscribe();
-            settings.subscribe(consumer, this);
+            subscribe();
         }
     }
 
@@ -283,38 +352,12 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
                 "cannot read offset %d of Kafka partition %s: %s"
                         .formatted(
                                 offset, partition, error.orElse(cause == null ? failure : cause));
-        if (blockedPartitions.put(partition, description) == null) {
-            LOG.warn(
-                    "Mapping {}: {}; pausing the partition and retrying",
-                    settings.name(),
-                    description);
+        if (blockedPartitions.isEmpty()) {
+            nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
         }
+        blockedPartitions.put(partition, description);
+        reportFaults();
         consumer.pause(List.of(partition));
-        nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
-    }
-
-    /** Updates the lag. It keeps its last value while the broker cannot be asked. */
-    private void updateLag() {
-        boolean isFetching =
-                isMember && !isPaused && blockedPartitions.isEmpty() && currentError.isEmpty();
-        long fetchedLag = 0;
-        for (TopicPartition partition : consumer.assignment()) {
-            OptionalLong known = consumer.currentLag(partition);
-            isFetching &= known.isPresent();
-            fetchedLag += known.orElse(0);
-        }
-        // Without fetches, the consumer does not learn that the log has grown.
-        lag = isFetching ? fetchedLag : queryLag();
-    }
-
-    private long queryLag() {
-        return consumer.endOffsets(positions.keySet(), LAG_TIMEOUT).entrySet().stream()
-                .mapToLong(
-                        end ->
-                                Math.max(
-                                        0,
-                                        end.getValue() - positions.getOrDefault(end.getKey(), 0L)))
-                .sum();
     }
 
     /** Returns the size of one buffered fetch from each broker that leads an assigned partition. */
@@ -322,9 +365,10 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         Set<TopicPartition> assignment = consumer.assignment();
         long brokers =
                 assignment.stream()
+                        .filter(topics::isReadable)
                         .map(TopicPartition::topic)
                         .distinct()
-                        .flatMap(topic -> consumer.partitionsFor(topic, LAG_TIMEOUT).stream())
+                        .flatMap(topic -> consumer.partitionsFor(topic, METADATA_TIMEOUT).stream())
                         .filter(
                                 info ->
                                         assignment.contains(
@@ -339,10 +383,12 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     public Optional<String> currentError() {
         Optional<String> error =
                 Stream.of(currentError, commitError).filter(text -> !text.isEmpty()).findFirst();
-        return responseLimit
-                .recentError()
-                .or(() -> error)
-                .or(() -> blockedPartitions.values().stream().findFirst());
+        return responseLimit.recentError().or(() -> error).or(() -> faults.textIf(true));
+    }
+
+    @Override
+    public Optional<String> partialError() {
+        return faults.textIf(false);
     }
 
     @Override
@@ -352,7 +398,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public long lag() {
-        return lag;
+        return lag.get();
     }
 
     private void backOff() {
@@ -373,10 +419,21 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         }
         if (shouldPause() != isPaused) {
             isPaused = !isPaused;
-            if (isPaused) {
-                consumer.pause(consumer.assignment());
+            updatePausedPartitions();
+        }
+    }
+
+    /**
+     * A blocked partition that is resumed here fails again at its next poll, and is paused again.
+     */
+    private void updatePausedPartitions() {
+        for (TopicPartition partition : consumer.assignment()) {
+            if (isPaused
+                    || !topics.isCommittable(partition)
+                    || startPositions.isDeferred(partition)) {
+                consumer.pause(List.of(partition));
             } else {
-                consumer.resume(consumer.assignment());
+                consumer.resume(List.of(partition));
             }
         }
     }
@@ -451,13 +508,22 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
         offsetTrackers.forEach(
                 (partition, tracker) -> {
-                    if (partitions.contains(partition) && tracker.needsCommit()) {
+                    if (partitions.contains(partition)
+                            && topics.isCommittable(partition)
+                            && tracker.needsCommit()) {
                         offsets.put(partition, new OffsetAndMetadata(tracker.committableOffset()));
                     }
                 });
         if (!offsets.isEmpty()) {
-            consumer.commitSync(offsets, CLOSE_TIMEOUT);
-            offsets.forEach(this::markCommitted);
+            try {
+                consumer.commitSync(offsets, CLOSE_TIMEOUT);
+                offsets.forEach(this::markCommitted);
+            } catch (TopicAuthorizationException e) {
+                if (!deny(e)) {
+                    throw e;
+                }
+                commit(partitions);
+            }
         }
     }
 
@@ -492,11 +558,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
         isMember = true;
-        positions.keySet().retainAll(consumer.assignment());
+        lag.retainAssigned();
         blockedPartitions.keySet().retainAll(consumer.assignment());
-        if (isPaused) {
-            consumer.pause(partitions);
-        }
+        updatePausedPartitions();
     }
 
     @Override
@@ -508,6 +572,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
         isMember = false;
+        startPositions.onPartitionsLost(partitions);
         partitions.forEach(offsetTrackers::remove);
     }
 

@@ -13,7 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,17 +30,23 @@ final class StartPositions {
 
     private final Consumer<?, ?> consumer;
     private final ConsumerSettings settings;
+    private final TopicMonitor topics;
     private final RecordHandler handler;
 
     /** See {@link ConsumerGroup#prepare}. Each applies once. */
     private final Map<TopicPartition, Long> startOffsets;
 
+    /** The partitions whose offset for the begin time could not be looked up yet. */
+    private final Set<TopicPartition> deferred = new HashSet<>();
+
     StartPositions(
             Consumer<?, ?> consumer,
+            TopicMonitor topics,
             ConsumerSettings settings,
             RecordHandler handler,
             Map<TopicPartition, Long> startOffsets) {
         this.consumer = consumer;
+        this.topics = topics;
         this.settings = settings;
         this.handler = handler;
         this.startOffsets = new HashMap<>(startOffsets);
@@ -52,10 +60,34 @@ final class StartPositions {
         if (failure instanceof OffsetOutOfRangeException outOfRange) {
             seekIntoLog(outOfRange);
         } else if (beginMillis != null) {
-            seekToTime(failure.partitions(), beginMillis);
+            // One partition without a position would fail the polls for all others.
+            deferred.addAll(failure.partitions());
+            consumer.pause(failure.partitions());
+            consumer.seekToBeginning(failure.partitions());
+            seekDeferred();
         } else {
             failure.partitions().forEach(this::seekToStart);
         }
+    }
+
+    /** Returns whether the position is provisional, and must be neither read nor committed. */
+    boolean isDeferred(TopicPartition partition) {
+        return deferred.contains(partition);
+    }
+
+    /** Positions the deferred partitions that have become readable. The caller resumes them. */
+    void seekDeferred() {
+        Long beginMillis = settings.beginMillis();
+        var readable = new HashSet<>(deferred);
+        readable.removeIf(partition -> !topics.isReadable(partition));
+        if (beginMillis != null && !readable.isEmpty()) {
+            seekToTime(readable, beginMillis);
+            deferred.removeAll(readable);
+        }
+    }
+
+    void onPartitionsLost(Collection<TopicPartition> partitions) {
+        partitions.forEach(deferred::remove);
     }
 
     private void seekToStart(TopicPartition partition) {

@@ -4,20 +4,32 @@ import io.patchbay.api.bridge.SendResult;
 
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a broker has said about a topic. Producers and consumers wait silently for a missing topic
  * or leader.
  *
  * @param leaderless the partitions without a leader
+ * @param mayRead {@code false} if the broker has listed the permitted operations, and reading is
+ *     not among them
+ * @param failure why the request has failed, if it has
  */
-record TopicState(String topic, Status status, int partitions, List<Integer> leaderless) {
+record TopicState(
+        String topic,
+        Status status,
+        int partitions,
+        List<Integer> leaderless,
+        boolean mayRead,
+        @Nullable Throwable failure) {
     enum Status {
         PRESENT,
         MISSING,
@@ -28,6 +40,7 @@ record TopicState(String topic, Status status, int partitions, List<Integer> lea
     }
 
     static TopicState of(TopicDescription topic) {
+        Set<AclOperation> permitted = topic.authorizedOperations();
         return new TopicState(
                 topic.name(),
                 Status.PRESENT,
@@ -35,22 +48,24 @@ record TopicState(String topic, Status status, int partitions, List<Integer> lea
                 topic.partitions().stream()
                         .filter(info -> info.leader() == null || info.leader().isEmpty())
                         .map(TopicPartitionInfo::partition)
-                        .toList());
-    }
-
-    static TopicState of(String topic, Status status) {
-        return new TopicState(topic, status, 0, List.of());
+                        .toList(),
+                permitted == null || permitted.isEmpty() || permitted.contains(AclOperation.READ),
+                null);
     }
 
     static TopicState of(String topic, Throwable failure) {
-        Throwable cause = KafkaErrorClassifier.unwrap(failure);
+        return new TopicState(
+                topic, toStatus(KafkaErrorClassifier.unwrap(failure)), 0, List.of(), true, failure);
+    }
+
+    private static Status toStatus(Throwable cause) {
         if (cause instanceof UnknownTopicOrPartitionException) {
-            return of(topic, Status.MISSING);
+            return Status.MISSING;
         }
         if (cause instanceof TopicAuthorizationException) {
-            return of(topic, Status.FORBIDDEN);
+            return Status.FORBIDDEN;
         }
-        return of(topic, cause instanceof InvalidTopicException ? Status.INVALID : Status.UNKNOWN);
+        return cause instanceof InvalidTopicException ? Status.INVALID : Status.UNKNOWN;
     }
 
     /** Returns why the whole topic cannot be used, regardless of its leaders. */

@@ -297,11 +297,12 @@ class KafkaConnectorIT {
             for (String text : List.of("one", "two", "three")) {
                 send(sink, KafkaFixture.record(topic, "k", text));
             }
-            try (Source ignored =
+            try (Source source =
                     connection.source("in-" + topic, 0, options("topics", topic), first)) {
                 first.awaitRecords(3);
                 first.acks.get(0).complete(null);
                 first.acks.get(2).complete(null);
+                await().atMost(Duration.ofMinutes(1)).until(() -> source.lag() == 2);
                 first.acks.get(1).completeExceptionally(new IllegalStateException("stops"));
             }
             try (Source ignored =
@@ -339,6 +340,33 @@ class KafkaConnectorIT {
 
         assertThat(handler.payloads()).containsExactly("one", "three");
         assertThat(handler.deadLetterCauses).singleElement().asString().contains("is invalid");
+    }
+
+    @Test
+    void namesUnreadablePartitionAndReadsTheOthers() throws Exception {
+        String damaged = KafkaFixture.createTopic(1);
+        String healthy = KafkaFixture.createTopic(1);
+        var handler = new RecordingRecordHandler(true);
+        ConfigReader from = options("topics", List.of(damaged, healthy), "damaged", "wait");
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            send(sink, KafkaFixture.record(damaged, "k", "corrupt"));
+            send(sink, KafkaFixture.record(damaged, "k", "behind"));
+            KafkaFixture.BROKER.corruptRecord(damaged, "corrupt");
+
+            try (Source source = connection.source("in-" + damaged, 0, from, handler)) {
+                await().atMost(Duration.ofMinutes(1))
+                        .during(Duration.ofSeconds(3))
+                        .until(
+                                () ->
+                                        source.partialError().orElse("").contains(damaged + "-0")
+                                                && source.lag() == 2);
+                send(sink, KafkaFixture.record(healthy, "k", "other"));
+
+                assertThat(handler.awaitRecords(1).payloads()).containsExactly("other");
+                assertThat(source.currentError()).isEmpty();
+            }
+        }
     }
 
     @Test
@@ -388,16 +416,22 @@ class KafkaConnectorIT {
     }
 
     @Test
-    void rejectsSourceForMissingTopic() throws Exception {
-        try (BrokerConnection connection = KafkaFixture.connect()) {
-            assertThatThrownBy(
-                            () ->
-                                    connection.source(
-                                            "in",
-                                            0,
-                                            options("topics", "nowhere"),
-                                            new RecordingRecordHandler(true)))
-                    .hasMessageContaining("no such topic");
+    void reportsErrorWhileOnlyTopicIsMissing() throws Exception {
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Source source =
+                        connection.source(
+                                "in-absent",
+                                0,
+                                options("topics", "absent", "begin", "latest"),
+                                handler)) {
+            assertThat(source.currentError()).contains("topic absent does not exist");
+
+            KafkaFixture.BROKER.createTopic("absent", 1);
+            KafkaFixture.BROKER.produce("absent", "first");
+
+            handler.awaitPayload("first");
+            assertThat(source.currentError()).isEmpty();
         }
     }
 

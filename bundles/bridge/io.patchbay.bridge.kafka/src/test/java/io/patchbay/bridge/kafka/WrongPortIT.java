@@ -25,8 +25,10 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Tests each kind of Kafka client against a port whose answer is not a Kafka response. */
@@ -75,7 +77,13 @@ class WrongPortIT {
 
         var consumer = ConsumerSettings.of("in", 0, ConfigReader.of(Map.of("topics", "a")), config);
         try (Source source =
-                new KafkaSource(consumer, Map.of(), new RecordingRecordHandler(true)).start()) {
+                new KafkaSource(
+                                consumer,
+                                new TopicMonitor(
+                                        consumer, List.of(), topics -> new CompletableFuture<>()),
+                                Map.of(),
+                                new RecordingRecordHandler(true))
+                        .start()) {
             awaitError(source::currentError, hint);
         }
     }
