@@ -36,6 +36,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     private final String mapping;
     private final RecordHandler handler;
     private final SourceOptions options;
+    private final Subscriptions subscriptions;
     private final LoopbackPathCache.Subscriber subscriber;
     private final @Nullable LoopbackPathCache pathCache;
     private final ReplySender replies = new ReplySender();
@@ -69,6 +70,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
             @Nullable LoopbackPathCache pathCache) {
         this.mapping = mapping;
         this.options = options;
+        this.subscriptions = new Subscriptions(mapping, options);
         this.handler = handler;
         this.pathCache = pathCache;
         this.subscriber =
@@ -157,10 +159,12 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
         if (next.isSessionPresent()
                 && next.endpoint.equals(subscribedEndpoint)
                 && !handler.mirrorsRetained()) {
-            return CompletableFuture.completedStage(null);
+            return subscriptions.subscribeRefused(next);
         }
         subscribedEndpoint = null;
-        return (hasStaleOptions(next) ? replaceSubscriptions(next) : subscribeAll(next))
+        return (hasStaleOptions(next)
+                        ? replaceSubscriptions(next)
+                        : subscriptions.subscribeAll(next))
                 .thenCompose(done -> next.unsubscribe(obsolete))
                 .thenRun(
                         () -> {
@@ -168,10 +172,6 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
                             hasSubscribed = true;
                             started.complete(null);
                         });
-    }
-
-    private CompletionStage<Void> subscribeAll(PahoConnection next) {
-        return next.subscribe(options.filters(), options.qos());
     }
 
     /**
@@ -199,7 +199,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
         return next.subscribe(temporary, options.qos())
                 .thenCompose(done -> next.unsubscribe(options.filters()))
                 .exceptionallyCompose(refused -> CompletableFuture.completedStage(null))
-                .thenCompose(done -> subscribeAll(next))
+                .thenCompose(done -> subscriptions.subscribeAll(next))
                 .thenCompose(done -> next.unsubscribe(temporary));
     }
 
@@ -350,7 +350,26 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     @Override
     public Optional<String> currentError() {
         ReconnectingConnection current = connection;
-        return current == null ? Optional.empty() : current.currentError();
+        return current == null
+                ? Optional.empty()
+                : current.currentError()
+                        .or(
+                                () ->
+                                        subscriptions
+                                                .error()
+                                                .filter(text -> subscriptions.areAllRefused()));
+    }
+
+    @Override
+    public Optional<String> partialError() {
+        return subscriptions.error().filter(text -> !subscriptions.areAllRefused());
+    }
+
+    /** Leaves half of the window to other messages, which the broker would queue and then drop. */
+    @Override
+    public int maxWaitingRecords() {
+        boolean isMqtt5 = pathCache == null;
+        return options.inFlightWindow(isMqtt5) / 2;
     }
 
     @Override

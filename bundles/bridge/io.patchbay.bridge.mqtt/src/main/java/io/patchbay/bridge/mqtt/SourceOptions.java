@@ -39,7 +39,14 @@ record SourceOptions(
                         min = "1B",
                         max = MqttLinkSettings.MAX_PACKET)
                 @Description("Size limit of a message, including its topic and properties.")
-                int maxMessageBytes) {
+                int maxMessageBytes,
+        @Setting(key = "in_flight_max", min = "2")
+                @Description(
+                        "Number of unacknowledged messages that the broker sends. If empty, 20 is assumed for MQTT 3.1.1 and 1000 for MQTT 5.")
+                Optional<Integer> maxInFlight) {
+    /** The default of Mosquitto. MQTT 3.1.1 cannot negotiate a window. */
+    private static final int MQTT3_IN_FLIGHT = 20;
+
     SourceOptions {
         group = group.filter(name -> !name.isEmpty());
         require(
@@ -107,5 +114,15 @@ record SourceOptions(
     List<String> filters() {
         String prefix = group.map(name -> TopicFilters.SHARED_PREFIX + name + "/").orElse("");
         return topics.stream().map(topic -> prefix + topic).toList();
+    }
+
+    /**
+     * Returns the broker's in-flight window. A broker may stay below the Receive Maximum without
+     * saying so.
+     */
+    int inFlightWindow(boolean isMqtt5) {
+        return isMqtt5
+                ? Math.min(maxInFlight.orElse(Integer.MAX_VALUE), PahoConnection.MAX_IN_FLIGHT)
+                : maxInFlight.orElse(MQTT3_IN_FLIGHT);
     }
 }

@@ -38,6 +38,7 @@ class MisbehavingBrokerTest {
     private final List<String> acknowledgements = new CopyOnWriteArrayList<>();
     private volatile String afterSubscribe = "";
     private volatile String afterPublish = "";
+    private volatile String subscribeReason = "01";
 
     MisbehavingBrokerTest() throws IOException {
         Thread.ofVirtual().start(this::accept);
@@ -69,6 +70,22 @@ class MisbehavingBrokerTest {
                 .satisfiesExactly(
                         cause -> assertThat(cause).isEqualTo("the topic is not valid UTF-8"),
                         cause -> assertThat(cause).contains("properties are malformed"));
+    }
+
+    @Test
+    void retriesRefusedFilterWithoutReconnecting() throws Exception {
+        subscribeReason = "87";
+        var options = ConfigReader.of(Map.of("topics", "a/#", "in_flight_max", 32));
+        try (BrokerConnection connection = connect();
+                Source source =
+                        connection.source("in", 0, options, new RecordingRecordHandler(true))) {
+            assertThat(source.currentError()).get().asString().contains("a/#");
+            assertThat(source.maxWaitingRecords()).isEqualTo(16);
+
+            subscribeReason = "01";
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+        }
     }
 
     @Test
@@ -197,7 +214,11 @@ class MisbehavingBrokerTest {
                             case 0x10 -> "2006 0000 03 21ffff"; // Receive Maximum 65535
                             case 0x30 -> afterPublish;
                             case 0x80 ->
-                                    "9004" + HEX.formatHex(body, 0, 2) + "0001" + afterSubscribe;
+                                    "9004"
+                                            + HEX.formatHex(body, 0, 2)
+                                            + "00"
+                                            + subscribeReason
+                                            + afterSubscribe;
                             case 0xC0 -> "d000";
                             default -> "";
                         };

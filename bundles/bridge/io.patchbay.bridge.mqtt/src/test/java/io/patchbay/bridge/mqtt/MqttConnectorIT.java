@@ -215,7 +215,9 @@ class MqttConnectorIT {
                 Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
             proxy.block();
             assertThat(sendAll(sink, pending)).isEqualTo(pending);
-            assertThat(sendAll(sink, pending.subList(0, 1))).hasSize(1);
+            // The broker returns in the middle of a batch.
+            assertThat(sink.send(pending.getFirst()).toCompletableFuture().get())
+                    .isNotEqualTo(SendResult.ACCEPTED);
             proxy.unblock();
 
             assertThat(sendAll(sink, pending.subList(1, 3))).hasSize(2);
