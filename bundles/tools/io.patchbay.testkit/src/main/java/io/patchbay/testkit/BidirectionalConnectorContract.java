@@ -2,8 +2,11 @@ package io.patchbay.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
@@ -25,6 +28,22 @@ public abstract class BidirectionalConnectorContract extends ConnectorContract {
 
     /** Returns the options of a source that consumes the given topic. */
     protected abstract Map<String, Object> sourceOptions(String topic);
+
+    /**
+     * Returns the options of a source for two topics, or empty (the default) if a source has only
+     * one.
+     */
+    protected Optional<Map<String, Object>> sourceOptions(String first, String second) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether the broker tells a running source that it has lost a topic; {@code true} by
+     * default.
+     */
+    protected boolean reportsLostTopics() {
+        return true;
+    }
 
     /** Opens a source on a new connection. The mapping name depends only on the topic. */
     @Override
@@ -150,5 +169,65 @@ public abstract class BidirectionalConnectorContract extends ConnectorContract {
             source.close();
         }
         return handler.payloads();
+    }
+
+    @Test
+    void consumesOtherTopicsWhileOneIsRefused() throws Exception {
+        checkSourceFault(Fault.TOPIC_REFUSED);
+    }
+
+    @Test
+    void consumesOtherTopicsWhileOneIsAbsent() throws Exception {
+        checkSourceFault(Fault.TOPIC_ABSENT);
+    }
+
+    private void checkSourceFault(Fault fault) throws Exception {
+        String faulty = newTopic();
+        String healthy = newTopic();
+        Optional<ConfigReader> options = sourceOptions(faulty, healthy).map(ConfigReader::of);
+        if (options.isEmpty()) {
+            return;
+        }
+        var handler = new RecordingRecordHandler(true);
+        BrokerConnection connection = open(settings());
+        Sink sink = openSink(settings());
+        AutoCloseable end;
+        try (Source source = connection.source("in-" + healthy, 0, options.get(), handler)) {
+            deliver(sink, healthy, List.of("before"));
+            handler.awaitPayload("before");
+            Optional<AutoCloseable> injected = inject(fault, faulty);
+            if (injected.isEmpty()) {
+                return;
+            }
+            end = injected.get();
+            if (reportsLostTopics()) {
+                awaitPartialError(source, faulty);
+            }
+            deliver(sink, healthy, List.of("in use"));
+            handler.awaitPayload("in use");
+        }
+
+        Source reopened;
+        try (end) {
+            reopened =
+                    closeAfterTest(
+                            connection.resumeSource(
+                                    "in-" + healthy, 0, options.get(), options.get(), handler));
+            awaitPartialError(reopened, faulty);
+            deliver(sink, healthy, List.of("reopened"));
+            handler.awaitPayload("reopened");
+        }
+
+        eventually(() -> assertThat(reopened.partialError().or(reopened::currentError)).isEmpty());
+        sendUntil(sink, record(faulty, "returned".getBytes(UTF_8)), SendResult.ACCEPTED::equals);
+        handler.awaitPayload("returned");
+    }
+
+    private static void awaitPartialError(Source source, String topic) throws InterruptedException {
+        eventually(
+                () -> {
+                    assertThat(source.partialError().orElse("")).as("partialError").contains(topic);
+                    assertThat(source.currentError()).as("currentError").isEmpty();
+                });
     }
 }

@@ -43,6 +43,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -57,10 +59,26 @@ import javax.management.MBeanServer;
 public abstract class ConnectorContract {
     private static final int MAX_ATTEMPTS = 100;
     private static final long RETRY_DELAY_MS = 100;
+    private static final long FAULT_DURATION_MS = 500;
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     final String linkName = uniqueName();
+
+    /** A fault that {@link #inject} causes at the broker. */
+    protected enum Fault {
+        /** The broker denies access to one topic. */
+        TOPIC_REFUSED,
+
+        /** One topic does not exist. */
+        TOPIC_ABSENT,
+
+        /** The broker is out of service, but keeps its data. */
+        BROKER_ABSENT,
+
+        /** The broker accepts connections, but processes nothing until the fault ends. */
+        BROKER_SLOW
+    }
 
     /** Returns the connector under test. */
     protected abstract BridgeConnector connector();
@@ -100,6 +118,24 @@ public abstract class ConnectorContract {
      * connector does not use TCP.
      */
     protected Optional<Map<String, Object>> settingsForPort(int port) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a payload that the broker never accepts, or empty (the default) to omit that test.
+     */
+    protected Optional<byte[]> rejectedPayload() {
+        return Optional.empty();
+    }
+
+    /**
+     * Causes a fault for the connections made with {@link #settings}, and returns once it is in
+     * effect.
+     *
+     * @param topic a topic from {@link #newTopic}, which a fault of the whole broker ignores
+     * @return a handle whose {@code close} ends the fault, or empty (the default) to omit its tests
+     */
+    protected Optional<AutoCloseable> inject(Fault fault, String topic) throws Exception {
         return Optional.empty();
     }
 
@@ -172,7 +208,7 @@ public abstract class ConnectorContract {
         sink.flush();
         var results = new ArrayList<SendResult>();
         for (var stage : stages) {
-            results.add(stage.get());
+            results.add(awaitResult(sink, stage));
         }
         return results;
     }
@@ -372,6 +408,146 @@ public abstract class ConnectorContract {
         }
 
         assertThat(send(sink, List.of(record(newTopic(), new byte[1])))).allMatch(expected);
+    }
+
+    @Test
+    void rejectsOneRecordAndDeliversTheOthers() throws Exception {
+        Optional<byte[]> payload = rejectedPayload();
+        if (payload.isEmpty()) {
+            return;
+        }
+        String topic = newTopic();
+        var handler = new RecordingRecordHandler(true);
+        closeAfterTest(consume(topic, handler));
+        Sink sink = openSink(settings());
+
+        deliver(sink, topic, List.of("before"));
+        sendUntil(sink, record(topic, payload.get()), result -> is(result, Kind.REJECTED));
+        deliver(sink, topic, List.of("after"));
+
+        handler.awaitPayload("after");
+        assertThat(handler.payloads()).containsExactly("before", "after");
+    }
+
+    @Test
+    void sendsToOtherTopicsWhileOneIsRefused() throws Exception {
+        checkTopicFault(Fault.TOPIC_REFUSED);
+    }
+
+    @Test
+    void sendsToOtherTopicsWhileOneIsAbsent() throws Exception {
+        checkTopicFault(Fault.TOPIC_ABSENT);
+    }
+
+    private void checkTopicFault(Fault fault) throws Exception {
+        String faulty = newTopic();
+        String healthy = newTopic();
+        Sink sink = openSink(settings());
+        send(sink, List.of(record(faulty, new byte[1]))); // lets the client cache the topic
+        Optional<AutoCloseable> injected = inject(fault, faulty);
+        if (injected.isEmpty()) {
+            return;
+        }
+        AutoCloseable end = injected.get();
+        BridgeRecord kept = record(faulty, "kept".getBytes(UTF_8));
+        try (end) {
+            var handler = new RecordingRecordHandler(true);
+            closeAfterTest(consume(healthy, handler));
+            assertRefusesOnly(sink, kept, record(healthy, "in use".getBytes(UTF_8)));
+            assertRefusesOnly(
+                    openSink(settings()), kept, record(healthy, "reopened".getBytes(UTF_8)));
+            handler.awaitPayload("reopened");
+            assertThat(handler.payloads()).containsExactly("in use", "reopened");
+        }
+
+        var recovered = new RecordingRecordHandler(true);
+        closeAfterTest(consume(faulty, recovered));
+        sendUntil(sink, kept, SendResult.ACCEPTED::equals);
+        recovered.awaitPayload("kept");
+    }
+
+    private static void assertRefusesOnly(Sink sink, BridgeRecord refused, BridgeRecord other)
+            throws Exception {
+        sendUntil(sink, refused, result -> is(result, Kind.REFUSED));
+
+        List<SendResult> results = send(sink, List.of(refused, other));
+
+        assertThat(results.getFirst()).matches(result -> is(result, Kind.REFUSED), "REFUSED");
+        assertThat(results.getLast())
+                .as("the result for another topic")
+                .isEqualTo(SendResult.ACCEPTED);
+    }
+
+    @Test
+    void losesNothingWhileBrokerIsAbsent() throws Exception {
+        checkBrokerFault(Fault.BROKER_ABSENT);
+    }
+
+    @Test
+    void losesNothingWhileBrokerIsSlow() throws Exception {
+        checkBrokerFault(Fault.BROKER_SLOW);
+    }
+
+    private void checkBrokerFault(Fault fault) throws Exception {
+        String topic = newTopic();
+        var handler = new RecordingRecordHandler(true);
+        closeAfterTest(consume(topic, handler));
+        Sink sink = openSink(settings());
+        deliver(sink, topic, List.of("0"));
+        Optional<AutoCloseable> injected = inject(fault, topic);
+        if (injected.isEmpty()) {
+            return;
+        }
+        var delivery =
+                new FutureTask<>(
+                        () -> {
+                            deliver(sink, topic, List.of("1", "2", "3"));
+                            return true;
+                        });
+        AutoCloseable end = injected.get();
+        try (end) {
+            Thread.ofPlatform().daemon().start(delivery);
+            assertThatThrownBy(
+                            () -> delivery.get(FAULT_DURATION_MS, TimeUnit.MILLISECONDS),
+                            "the sink must neither accept nor reject records during the fault")
+                    .isInstanceOf(TimeoutException.class);
+        }
+
+        delivery.get();
+        handler.awaitPayload("3");
+        assertThat(handler.payloads().stream().distinct()).containsExactly("0", "1", "2", "3");
+    }
+
+    /**
+     * Retries a record until it has the expected result. Fails if it is accepted or rejected
+     * instead.
+     */
+    static void sendUntil(Sink sink, BridgeRecord record, Predicate<SendResult> expected)
+            throws Exception {
+        for (int attempt = 0; ; attempt++) {
+            SendResult result = send(sink, List.of(record)).getFirst();
+            if (expected.test(result)) {
+                return;
+            }
+            assertThat(result)
+                    .matches(
+                            it -> isTransient(it) || is(it, Kind.REFUSED),
+                            "a failure that is retried");
+            assertThat(attempt).as("attempts that ended with %s", result).isLessThan(MAX_ATTEMPTS);
+            Thread.sleep(RETRY_DELAY_MS);
+        }
+    }
+
+    /** Waits for a result, and checks the sink's health while it is overdue, as the bridge does. */
+    private static SendResult awaitResult(Sink sink, CompletableFuture<SendResult> result)
+            throws Exception {
+        while (true) {
+            try {
+                return result.get(1, TimeUnit.SECONDS);
+            } catch (TimeoutException e) {
+                sink.checkHealth();
+            }
+        }
     }
 
     private static boolean is(SendResult result, Kind kind) {

@@ -95,6 +95,10 @@ public final class KafkaCluster implements AutoCloseable {
                 group.initial.rebalance.delay.ms=0
                 offsets.topic.num.partitions=1
                 offsets.topic.replication.factor=1
+                transaction.state.log.num.partitions=1
+                transaction.state.log.replication.factor=1
+                transaction.state.log.min.isr=1
+                log.retention.ms=-1
                 log.cleaner.dedupe.buffer.size=2000000
                 num.network.threads=1
                 """

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -167,6 +168,51 @@ public final class MqttBroker implements AutoCloseable {
         command.addAll(List.of("-p", Integer.toString(plainPort), "-q", "1"));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).inheritIO();
+    }
+
+    /** Restarts Mosquitto with its dynamic security plug-in, which {@link #deny} requires. */
+    public void enableAccessControl() throws IOException {
+        Path rules =
+                Files.writeString(
+                        folder.resolve("access.json"),
+                        """
+                {"defaultACLAccess": {"publishClientSend": true, "publishClientReceive": true,
+                                      "subscribe": true, "unsubscribe": true},
+                 "roles": [{"rolename": "all", "acls": [
+                   {"acltype": "publishClientSend", "topic": "$CONTROL/#", "allow": true}]}],
+                 "groups": [{"groupname": "all", "roles": [{"rolename": "all"}]}],
+                 "clients": [], "anonymousGroup": "all"}
+                """);
+        // With an unlimited queue, Mosquitto disconnects a client after refusing its message.
+        Files.writeString(
+                configuration(),
+                "max_queued_messages 100000\nplugin mosquitto_dynamic_security.so\nplugin_opt_config_file "
+                        + rules
+                        + "\n",
+                StandardOpenOption.APPEND);
+        kill();
+        restart();
+    }
+
+    /**
+     * Refuses publishing and subscribing to a topic until the result is closed. Both changes
+     * disconnect all clients.
+     */
+    public AutoCloseable deny(String topic) throws IOException {
+        changeRules("addRoleACL", topic);
+        return () -> changeRules("removeRoleACL", topic);
+    }
+
+    private void changeRules(String command, String topic) throws IOException {
+        for (String type : List.of("publishClientSend", "subscribeLiteral")) {
+            publish(
+                    "$CONTROL/dynamic-security/v1",
+                    """
+                    {"commands": [{"command": "%s", "rolename": "all", "acltype": "%s",
+                                   "topic": "%s", "allow": false}]}
+                    """
+                            .formatted(command, type, topic));
+        }
     }
 
     /** Kills the broker without a graceful shutdown. All of its state is lost. */

@@ -1,5 +1,6 @@
 package io.patchbay.bridge.webhook;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.patchbay.api.bridge.BridgeConnector;
@@ -19,9 +20,13 @@ import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 class WebhookContractTest extends ConnectorContract {
+    private static final int MAX_BODY_BYTES = 20_000;
+
     private HttpServer server;
+    private volatile CompletableFuture<Integer> status = CompletableFuture.completedFuture(204);
 
     @BeforeEach
     void startServer() throws IOException {
@@ -69,11 +74,39 @@ class WebhookContractTest extends ConnectorContract {
                                         header.getValue().getFirst()));
                     }
                     byte[] body = exchange.getRequestBody().readAllBytes();
-                    handler.accept(
-                            new BridgeRecord("", topic, null, headers, body, null, 0, Dict.EMPTY));
-                    exchange.sendResponseHeaders(204, -1);
-                    exchange.close();
+                    int answer = body.length > MAX_BODY_BYTES ? 413 : status.join();
+                    if (answer == 204) {
+                        handler.accept(
+                                new BridgeRecord(
+                                        "", topic, null, headers, body, null, 0, Dict.EMPTY));
+                    }
+                    respond(exchange, answer);
                 });
         return () -> server.removeContext("/" + topic);
+    }
+
+    @Override
+    protected Optional<byte[]> rejectedPayload() {
+        return Optional.of(new byte[MAX_BODY_BYTES + 1]);
+    }
+
+    @Override
+    protected Optional<AutoCloseable> inject(Fault fault, String topic) {
+        if (fault == Fault.TOPIC_REFUSED || fault == Fault.TOPIC_ABSENT) {
+            server.createContext(
+                    "/" + topic,
+                    exchange -> respond(exchange, fault == Fault.TOPIC_REFUSED ? 403 : 404));
+            return Optional.of(() -> server.removeContext("/" + topic));
+        }
+        status =
+                fault == Fault.BROKER_ABSENT
+                        ? CompletableFuture.completedFuture(503)
+                        : new CompletableFuture<>();
+        return Optional.of(() -> status.obtrudeValue(204));
+    }
+
+    private static void respond(HttpExchange exchange, int code) throws IOException {
+        exchange.sendResponseHeaders(code, -1);
+        exchange.close();
     }
 }
