@@ -176,17 +176,19 @@ public final class MqttBroker implements AutoCloseable {
                 Files.writeString(
                         folder.resolve("access.json"),
                         """
-                {"defaultACLAccess": {"publishClientSend": true, "publishClientReceive": true,
-                                      "subscribe": true, "unsubscribe": true},
-                 "roles": [{"rolename": "all", "acls": [
-                   {"acltype": "publishClientSend", "topic": "$CONTROL/#", "allow": true}]}],
-                 "groups": [{"groupname": "all", "roles": [{"rolename": "all"}]}],
-                 "clients": [], "anonymousGroup": "all"}
-                """);
+                        {"defaultACLAccess": {"publishClientSend": true, "publishClientReceive": true,
+                                              "subscribe": true, "unsubscribe": true},
+                         "roles": [{"rolename": "all", "acls": [
+                           {"acltype": "publishClientSend", "topic": "$CONTROL/#", "allow": true}]}],
+                         "groups": [{"groupname": "all", "roles": [{"rolename": "all"}]}],
+                         "clients": [], "anonymousGroup": "all"}
+                        """);
         // With an unlimited queue, Mosquitto disconnects a client after refusing its message.
         Files.writeString(
                 configuration(),
-                "max_queued_messages 100000\nplugin mosquitto_dynamic_security.so\nplugin_opt_config_file "
+                "max_queued_messages 100000\n"
+                        + "plugin mosquitto_dynamic_security.so\n"
+                        + "plugin_opt_config_file "
                         + rules
                         + "\n",
                 StandardOpenOption.APPEND);
@@ -213,6 +215,44 @@ public final class MqttBroker implements AutoCloseable {
                     """
                             .formatted(command, type, topic));
         }
+    }
+
+    /**
+     * Changes the password of {@link #USER} in Mosquitto, which disconnects that user's clients.
+     */
+    public void setPassword(String password) throws IOException {
+        writePasswordFile(password);
+        reloadMosquitto();
+    }
+
+    /** Restarts Mosquitto with an ACL file, which {@link #denyTopics} requires. */
+    public void enableAclFile() throws IOException {
+        Path acl = Files.writeString(folder.resolve("acl"), "topic readwrite #\n");
+        // With an unlimited queue, Mosquitto disconnects a client after refusing its message.
+        Files.writeString(
+                configuration(),
+                "max_queued_messages 100000\nacl_file " + acl + "\n",
+                StandardOpenOption.APPEND);
+        kill();
+        restart();
+    }
+
+    /**
+     * Replaces Mosquitto's ACL by one that lets anonymous clients use all other topics. Unlike
+     * {@link #deny}, this keeps clients connected, and refuses no subscription.
+     */
+    public void denyTopics(String... filters) throws IOException {
+        var rules = new ArrayList<String>();
+        Stream.of(filters).forEach(filter -> rules.add("topic deny " + filter));
+        rules.add("topic readwrite #");
+        Files.write(folder.resolve("acl"), rules);
+        reloadMosquitto();
+    }
+
+    private void reloadMosquitto() throws IOException {
+        int logged = Files.readString(log()).length();
+        process.hangUp("mosquitto");
+        process.awaitLog(log(), "Reloading config", logged);
     }
 
     /** Kills the broker without a graceful shutdown. All of its state is lost. */
@@ -266,12 +306,17 @@ public final class MqttBroker implements AutoCloseable {
                                 secured.formatted(tlsPort, identity, certificate)));
     }
 
-    private void configureMosquitto(Path certificate, Path key) throws IOException {
+    private Path writePasswordFile(String password) throws IOException {
         Path passwords = folder.resolve("passwords");
         var command = new ArrayList<String>();
         command.add(findMosquitto("mosquitto_passwd").orElseThrow().toString());
-        command.addAll(List.of("-b", "-c", passwords.toString(), USER, PASSWORD));
+        command.addAll(List.of("-b", "-c", passwords.toString(), USER, password));
         new ProcessBuilder(command).inheritIO().start().onExit().join();
+        return passwords;
+    }
+
+    private void configureMosquitto(Path certificate, Path key) throws IOException {
+        Path passwords = writePasswordFile(PASSWORD);
         Files.writeString(
                 configuration(),
                 """
