@@ -37,7 +37,11 @@ final class KafkaTopics {
     private final String endpoint;
 
     KafkaTopics(KafkaBroker broker) {
-        this.endpoint = broker.plainEndpoint();
+        this(broker.plainEndpoint());
+    }
+
+    KafkaTopics(String endpoint) {
+        this.endpoint = endpoint;
     }
 
     /** Creates topics with one partition each. */
