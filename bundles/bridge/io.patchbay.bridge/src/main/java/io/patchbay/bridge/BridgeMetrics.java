@@ -73,7 +73,10 @@ final class BridgeMetrics {
                 "looped_total",
                 "Events and records discarded by loop detection",
                 stats.looped.sum());
-sink.counter("lost_by_subscribers_total", "Events of an inbound mapping that subscribers on this node lost, per subscriber", stats.lostBySubscribers.sum());
+        sink.counter(
+                "lost_by_subscribers_total",
+                "Events of an inbound mapping that subscribers on this node lost, per subscriber",
+                stats.lostBySubscribers.sum());
         sink.counter(
                 "failover_events_total",
                 "Events taken over from the queues of failed nodes",

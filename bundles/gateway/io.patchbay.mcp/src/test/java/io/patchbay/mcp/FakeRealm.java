@@ -20,7 +20,6 @@ import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.atomic.LongAdder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A realm in which the signature of a token is the name of its user. It denies the URIs with the
@@ -258,7 +258,7 @@ final class FakeRealm implements LocalSessions {
         @Override
         public void countLostEvents(LongAdder counter) {}
 
-@Override
+        @Override
         public void chargeRequest() {
             if (remainingRequests-- <= 0) {
                 throw new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY);

@@ -140,7 +140,10 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
 
     final RealmSessionTracker newSessionTracker(InboundConverter converter) {
         return new RealmSessionTracker(
-                context.sessions(), converter.realm(), identityOf(converter), stats.lostBySubscribers);
+                context.sessions(),
+                converter.realm(),
+                identityOf(converter),
+                stats.lostBySubscribers);
     }
 
     private static Identity identityOf(InboundConverter converter) {

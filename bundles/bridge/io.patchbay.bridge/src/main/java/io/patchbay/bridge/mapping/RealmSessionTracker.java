@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.concurrent.atomic.LongAdder;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Maintains a local session in a realm, reopening it whenever the realm is created. Thread-safe.
@@ -25,14 +25,15 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
     private final LocalSessions sessions;
     private final Uri realm;
     private final Identity identity;
-private final LongAdder lostEvents;
+    private final LongAdder lostEvents;
     private final ListenerRegistration registration;
     private @Nullable LocalSession session;
     private boolean isClosed;
 
     /** Opens sessions that use the given counter for {@link LocalSession#countLostEvents}. */
-    public RealmSessionTracker(LocalSessions sessions, String realm, Identity identity, LongAdder lostEvents) {
-this.lostEvents = lostEvents;
+    public RealmSessionTracker(
+            LocalSessions sessions, String realm, Identity identity, LongAdder lostEvents) {
+        this.lostEvents = lostEvents;
         this.identity = identity;
         this.sessions = sessions;
         this.realm = Uri.of(realm);
@@ -44,8 +45,8 @@ this.lostEvents = lostEvents;
         if (realmUri.equals(realm) && !isClosed) {
             session = sessions.open(realm, identity).orElse(null);
             if (session != null) {
-session.countLostEvents(lostEvents);
- LOG.debug("Bridge session joined realm {}", realm);
+                session.countLostEvents(lostEvents);
+                LOG.debug("Bridge session joined realm {}", realm);
             }
         }
     }

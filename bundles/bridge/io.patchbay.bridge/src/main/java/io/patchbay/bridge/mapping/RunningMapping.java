@@ -423,7 +423,7 @@ public abstract class RunningMapping implements AutoCloseable {
         status.put("filtered", stats.filtered.sum());
         status.put("looped", stats.looped.sum());
         status.put("dropped", dropCounts());
- status.put("lost_by_subscribers", stats.lostBySubscribers.sum());
+        status.put("lost_by_subscribers", stats.lostBySubscribers.sum());
 
         DeadLetterForwarder forwarder = activeForwarder;
         status.put("dead_letter_error", forwarder == null ? "" : forwarder.currentError());

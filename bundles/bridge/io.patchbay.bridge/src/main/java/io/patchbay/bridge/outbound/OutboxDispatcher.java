@@ -107,7 +107,11 @@ final class OutboxDispatcher {
 
         @Override
         public String destinationOf(PendingEvent event) {
-            return ErrorMessages.shorten("topic " + event.entry.event().topic());
+            String published = event.entry.event().topic();
+            String target = event.record == null ? published : event.record.topic();
+            // A webhook that has no path of its own carries the WAMP topic as a URL fragment.
+            return ErrorMessages.shorten(
+                    "topic " + (target.equals("#" + published) ? published : target));
         }
 
         @Override

@@ -56,7 +56,9 @@ public final class MappingStats {
     /** Records that the connector reports as lost. They were never {@link #received}. */
     public final LongAdder droppedUnread = new LongAdder();
 
-    /** Events that subscribers on this node lost, per subscriber. They count as {@link #delivered}. */
+    /**
+     * Events that subscribers on this node lost, per subscriber. They count as {@link #delivered}.
+     */
     public final LongAdder lostBySubscribers = new LongAdder();
 
     /** Replies to requests: sent with a result, sent with an error, or not sent. */

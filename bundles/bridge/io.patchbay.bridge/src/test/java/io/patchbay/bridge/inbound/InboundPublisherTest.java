@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.concurrent.atomic.LongAdder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -65,7 +65,8 @@ class InboundPublisherTest {
     private final FakeRealm realm = new FakeRealm();
     private final MappingStats stats = new MappingStats();
     private final RealmSessionTracker sessionTracker =
-            new RealmSessionTracker(realm, FakeRealm.NAME, RealmSessionTracker.BRIDGE_IDENTITY, new LongAdder());
+            new RealmSessionTracker(
+                    realm, FakeRealm.NAME, RealmSessionTracker.BRIDGE_IDENTITY, new LongAdder());
     private DeadLetterQueue deadLetters;
     private InboundPublisher publisher;
     private volatile boolean isRoutingReady = true;

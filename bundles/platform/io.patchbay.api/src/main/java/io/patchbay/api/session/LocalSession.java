@@ -7,11 +7,11 @@ import io.patchbay.wamp.Uri;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
-import java.util.concurrent.atomic.LongAdder;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -60,9 +60,13 @@ public interface LocalSession extends Session, AutoCloseable {
     }
 
     /**
-     * Sets the counter of this session's events that subscribers on this node lose, because they are too slow, the event is too large for them, or memory is exhausted. The publication succeeds nevertheless, and may be counted after its stage has completed or the session has ended.
+     * Sets the counter of this session's events that subscribers on this node lose, because they
+     * are too slow, the event is too large for them, or memory is exhausted. The publication
+     * succeeds nevertheless, and may be counted after its stage has completed or the session has
+     * ended.
      *
-     * <p>An event counts once per subscriber. The count is a lower bound if memory is exhausted, and excludes subscribers on other nodes.
+     * <p>An event counts once per subscriber. The count is a lower bound if memory is exhausted,
+     * and excludes subscribers on other nodes.
      *
      * @param counter replaces the previous counter; several sessions may share it
      */

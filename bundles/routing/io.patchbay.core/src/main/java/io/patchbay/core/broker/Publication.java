@@ -119,7 +119,7 @@ final class Publication implements Consumer<Subscription>, HeapSized {
                             : handOff(target, () -> target.deliver(event, this));
             if (!isAccepted) {
                 target.onEventRefused();
-publisher.onEventLost();
+                publisher.onEventLost();
                 trace.step(TraceStep.Kind.DROPPED, HandOffMemory.EXHAUSTED);
             }
         }

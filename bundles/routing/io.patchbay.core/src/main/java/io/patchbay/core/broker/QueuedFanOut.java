@@ -55,7 +55,7 @@ final class QueuedFanOut implements FanOutQueue.FanOut {
     private void onFailure(RouterSession session, RuntimeException cause) {
         session.counters().eventsDropped.increment();
         session.countDrop();
-publication.publisher().onEventLost();
+        publication.publisher().onEventLost();
         if (!hasFailed) {
             hasFailed = true;
             session.counters().internalErrors.increment();

@@ -249,7 +249,7 @@ public final class OutboundQueue {
                         : sendShared(shared, publisher);
         if (admission.isRefused() || (shared == null && !output.send(event))) {
             onEventsDropped(1);
-publisher.onEventLost();
+            publisher.onEventLost();
             trace.step(TraceStep.Kind.DROPPED, session, admission.dropCause(), Payload.EMPTY);
             return;
         }

@@ -122,8 +122,8 @@ public final class RouterSession implements Session, FlowControlled {
 
     @Override
     public void onEventLost() {
- output.onEventLost();
-}
+        output.onEventLost();
+    }
 
     /** Returns the session's access control. Thread-safe. */
     public SessionAuthorization authorization() {
