@@ -94,7 +94,10 @@ final class MqttSink implements Sink {
             return CompletableFuture.completedStage(earlierFailure);
         }
         try {
-            if (!isInBatch && session.failure().get() != null) {
+            // Some brokers close the connection after they have refused a message.
+            if (!isInBatch
+                    && (session.failure().get() != null
+                            || session.connection().closed().toCompletableFuture().isDone())) {
                 inFlight.await(DRAIN_TIMEOUT);
                 reconnect();
             }

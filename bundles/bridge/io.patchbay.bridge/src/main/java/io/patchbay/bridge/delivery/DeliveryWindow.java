@@ -215,6 +215,9 @@ public final class DeliveryWindow<T> {
 
     private Delivery<T> start(KeyQueue<T> queue, long now) {
         Delivery<T> probe = queue.nextProbe;
+        if (probe != null && model.needsAttempt(queue.head().history, true)) {
+            probe = null; // another key has provided the evidence
+        }
         queue.nextProbe = null;
         Delivery<T> delivery = probe == null ? queue.head() : probe;
         delivery.isProbe = probe != null;
@@ -350,6 +353,10 @@ public final class DeliveryWindow<T> {
         queue.waiting.put(delivery.sequence, delivery);
         if (delivery.history.mayBeAtFault()) {
             queue.triedSequence = Math.max(queue.triedSequence, delivery.sequence);
+        } else if (delivery.isProbe && delivery.history.kind() == Kind.UNAVAILABLE) {
+            queue.nextProbe =
+                    delivery; // the oldest record may have crashed the receiver, and would do so
+                              // again
         }
         if (!isStuck(queue)) {
             stuckSinceNanos = stuck.isEmpty() ? now : stuckSinceNanos;
@@ -375,6 +382,7 @@ public final class DeliveryWindow<T> {
     /** Makes a dead letter of a key's oldest record to make room, although it may be valid. */
     private void evictHead(KeyQueue<T> queue) {
         unschedule(queue);
+        queue.nextProbe = null;
         deadLetter(queue.waiting.pollFirstEntry().getValue());
         resume(queue);
     }
@@ -521,6 +529,7 @@ public final class DeliveryWindow<T> {
 
     private boolean hasNewProbe(KeyQueue<T> queue, long now) {
         return queue.acceptedProbe == null
+                && queue.nextProbe == null
                 && probes.isDue(now)
                 && mayOvertake(queue, now)
                 && queue.firstUntried() != null

@@ -53,6 +53,13 @@ final class FailureModel {
     /** The attempts of one record. A tick is a value of the model's logical clock. */
     static final class History {
         private @Nullable Kind kind;
+
+        /**
+         * The last kind that was not an outage. A record that crashes its receiver causes both in
+         * turn.
+         */
+        private @Nullable Kind faultKind;
+
         private String cause = "";
         private Duration requestedDelay = Duration.ZERO;
         private int failures;
@@ -60,6 +67,7 @@ final class FailureModel {
         private int backoffStep;
         private int strikes;
         private long sentTick;
+        private long successTickAtSend;
         private long failedTick;
 
         /** Only the success of a record that was sent after this tick is new evidence. */
@@ -138,11 +146,11 @@ final class FailureModel {
     void onSend(History record) {
         record.sentTick = ++clock;
         record.followsSuccess = hasNewEvidence(record);
-        record.evidenceTick = Math.max(record.evidenceTick, successTick);
+        record.successTickAtSend = successTick;
     }
 
     private boolean hasNewEvidence(History record) {
-        return record.mayBeAtFault() && successTick > record.evidenceTick;
+        return record.faultKind != null && successTick > record.evidenceTick;
     }
 
     void onSuccess(History record) {
@@ -205,21 +213,25 @@ final class FailureModel {
         if (record.failures++ == 0) {
             record.successesAtFirstFailure = successes;
         }
-        if (!record.mayBeAtFault()) {
-            record.evidenceTick = clock;
-        }
-        // Evidence about one kind of failure says nothing about another.
-        boolean isSameKind = record.kind == kind;
         record.kind = kind;
         record.cause = failure.cause();
         record.requestedDelay = failure.delay();
         record.failedTick = ++clock;
-        boolean wasSuspect = record.isSuspect;
-        record.isSuspect =
-                record.mayBeAtFault() && (record.followsSuccess || (wasSuspect && isSameKind));
-        // A suspect starts a new backoff, so that its verdict does not take the longest delays.
-        record.backoffStep = record.isSuspect && !wasSuspect ? 1 : record.backoffStep + 1;
-        unexplainedFailures += record.mayBeAtFault() && !record.isSuspect ? 1 : 0;
+        record.backoffStep++;
+        if (!record.mayBeAtFault()) {
+            return;
+        }
+        if (record.followsSuccess && !record.isSuspect) {
+            record.backoffStep = 1; // so that the verdict does not take the longest delays
+        }
+        // Evidence about one kind of failure says nothing about another.
+        record.isSuspect = record.followsSuccess || (record.isSuspect && record.faultKind == kind);
+        record.evidenceTick =
+                record.faultKind == null
+                        ? clock
+                        : Math.max(record.evidenceTick, record.successTickAtSend);
+        record.faultKind = kind;
+        unexplainedFailures += record.isSuspect ? 0 : 1;
     }
 
     /** Counts a failure against a suspect, and returns whether it was its last attempt. */
@@ -239,7 +251,7 @@ final class FailureModel {
      * Returns whether an attempt ahead of the backoff would bring the verdict on a record nearer.
      */
     boolean needsAttempt(History record, boolean isUrgent) {
-        if (!record.requestedDelay.isZero()) {
+        if (!record.mayBeAtFault() || !record.requestedDelay.isZero()) {
             return false;
         }
         return record.isSuspect

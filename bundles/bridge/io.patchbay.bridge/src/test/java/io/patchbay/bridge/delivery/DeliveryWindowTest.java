@@ -234,6 +234,24 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
         assertThat(delivered).hasSize(8);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, UNIQUE})
+    void deadLettersRecordThatCrashesItsReceiver(int keyCount) {
+        open(keyCount, 0);
+        long[] downUntil = {0};
+        destination =
+                record -> {
+                    if (now < downUntil[0]) {
+                        return SendResult.unavailable("restarting");
+                    }
+                    downUntil[0] = record == 0 ? now + 2000 * MILLI : 0;
+                    return record == 0 ? SendResult.retry("crashed") : SendResult.ACCEPTED;
+                };
+        run(20, 900);
+        assertThat(deadLetters).containsExactly(0);
+        assertAcceptedOnceAndInOrder();
+    }
+
     @Test
     void keepsRejectedRecordsOfDistrustedConnector() {
         open(1, 0);
