@@ -95,11 +95,33 @@ class AdminCommandsTest {
                     grant add all call,x.y a. --deny -r shop|POST /realms/shop/grants {"uri":"a.","roles":"all","permissions":["wamp.call","x.y"],"effect":"deny"}
                     bridge add m --topic a.b -r shop|POST /bridges {"name":"m","match":{"topic":"a.b","realm":"shop"},"action":{}}
                     bridge add m --from a/b -r shop|POST /bridges {"name":"m","from":{"topics":"a/b"},"action":{"realm":"shop","type":"wamp_publish"}}
+                    user update a -s password=1234 -s meta.x=1.50 -r shop|PUT /realms/shop/users/a {"password":"1234","meta":{"x":1.5}}
+                    realm update shop -s description=[old] -s sso_realm_uri=null|PUT /realms/shop {"description":"[old]","sso_realm_uri":null}
+                    bridge test -s secret=73914e25 -s a=1234.50 -s b=-0 -s c=7|POST /services/test_bridge_link {"secret":"73914e25","a":"1234.50","b":"-0","c":7}
                     bridge dead-letter purge m --id 3 --node n2|DELETE /bridges/m/dead_letters?node=n2&ids=3
                     """)
     void buildsRequest(String line, String request) {
         assertThat(execute(line)).as("%s", output).isZero();
         assertThat(requests).containsExactly(request);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    string|{"up":1.0}|"{\\"up\\":1.0}"
+                    string|[x|"[x"
+                    string|"x"|"\\"x\\""
+                    list|["x"]|["x"]
+                    """)
+    void convertsValueToTypeThatConnectorDeclares(String type, String typed, String sent) {
+        String connectors = "[{'name':'c','link':[{'key':'k','type':'%s'}]}]".formatted(type);
+        responses.add(new Response(200, "{\"connector\":\"c\"}"));
+        responses.add(new Response(200, connectors.replace('\'', '"')));
+
+        assertThat(execute("bridge link update l --set k=" + typed)).as("%s", output).isZero();
+        assertThat(requests.getLast()).endsWith("\"k\":" + sent + "}");
     }
 
     @ParameterizedTest

@@ -49,7 +49,7 @@ final class AdminRequest {
             Option.of(
                             "-s --set",
                             "KEY=VALUE",
-                            "Set a field to a JSON value or a string. Dots in KEY separate nested fields.")
+                            "Set a field, or clear it with null. A text field takes VALUE as typed, and others as JSON. Dots in KEY separate nested fields.")
                     .repeatable();
     static final Option YES = Option.flag("-y --yes", "Do not ask for confirmation on a terminal.");
     private static final Option CLUSTER =
@@ -66,7 +66,7 @@ final class AdminRequest {
     private final String path;
     private final Map<String, Option> placeholders = new LinkedHashMap<>();
     private final Map<String, Option> query = new LinkedHashMap<>();
-    private final List<BodyEditor> bodyEditors = new ArrayList<>();
+    private final List<BodyStep> bodyEditors = new ArrayList<>();
     private boolean usesRealm;
     private boolean printsProgress;
     private @Nullable Table table;
@@ -91,6 +91,13 @@ final class AdminRequest {
     @FunctionalInterface
     interface BodyEditor {
         void edit(Invocation invocation, Connection connection, Map<String, @Nullable Object> body)
+                throws IOException;
+    }
+
+    /** Like {@link BodyEditor}, but may query the router. */
+    @FunctionalInterface
+    private interface BodyStep {
+        void edit(Call call, Connection connection, Map<String, @Nullable Object> body)
                 throws IOException;
     }
 
@@ -220,14 +227,14 @@ final class AdminRequest {
     }
 
     AdminRequest body(BodyEditor editor) {
-        bodyEditors.add(editor);
+        bodyEditors.add((call, connection, body) -> editor.edit(call.invocation, connection, body));
         return this;
     }
 
     /** Accepts a whole body with {@code --file}, and single fields with {@code --set}. */
     AdminRequest document() {
-        return options(FILE, SET)
-                .body((invocation, connection, body) -> applyAssignments(invocation, body));
+        bodyEditors.add((call, connection, body) -> applyAssignments(call, body));
+        return options(FILE, SET);
     }
 
     /**
@@ -242,7 +249,7 @@ final class AdminRequest {
                                     call.invocation.has(FILE)
                                             ? readFile(call.invocation)
                                             : JsonValues.toMap(call.client.get(call.path));
-                            applyAssignments(call.invocation, body);
+                            applyAssignments(call, body);
                             return call.client.send(method, call.path, body);
                         });
     }
@@ -261,7 +268,7 @@ final class AdminRequest {
                     if (setsMember && !call.invocation.has(FILE)) {
                         String resource = call.path.split("\\?", 2)[0];
                         body.put(field, JsonValues.get(call.client.get(resource), field));
-                        applyAssignments(call.invocation, body);
+                        applyAssignments(call, body);
                     }
                     return call.client.send(method, call.path, body);
                 });
@@ -273,10 +280,9 @@ final class AdminRequest {
                 invocation.get(FILE), invocation.terminal().read(invocation.get(FILE)));
     }
 
-    private static void applyAssignments(
-            Invocation invocation, Map<String, @Nullable Object> body) {
-        Values.parsePairs(invocation.all(SET))
-                .forEach((key, value) -> Values.put(body, key, value));
+    private static void applyAssignments(Call call, Map<String, @Nullable Object> body)
+            throws IOException {
+        new Assignments(call.client, body).apply(call.invocation.all(SET));
     }
 
     /** Adds the option {@code --realm} to a request whose path has no realm. */
@@ -475,10 +481,13 @@ final class AdminRequest {
                 invocation.has(FILE) && !bodyEditors.isEmpty()
                         ? readFile(invocation)
                         : new LinkedHashMap<>();
-        for (BodyEditor editor : bodyEditors) {
-            editor.edit(invocation, connection, body);
+        var call =
+                new Call(
+                        invocation, client, target.toString(), bodyEditors.isEmpty() ? null : body);
+        for (BodyStep editor : bodyEditors) {
+            editor.edit(call, connection, body);
         }
-        return new Call(invocation, client, target.toString(), bodyEditors.isEmpty() ? null : body);
+        return call;
     }
 
     private static StringBuilder appendQuery(StringBuilder target, String parameter, String value) {

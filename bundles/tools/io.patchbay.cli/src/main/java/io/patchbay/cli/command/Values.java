@@ -51,12 +51,19 @@ public final class Values {
     /** Parses arguments of the form {@code KEY=VALUE}, with values as in {@link #parse}. */
     public static Map<String, @Nullable Object> parsePairs(List<String> pairs) {
         var values = new LinkedHashMap<String, @Nullable Object>();
+        splitPairs(pairs).forEach((key, text) -> values.put(key, parse(text)));
+        return values;
+    }
+
+    /** Splits arguments of the form {@code KEY=VALUE}. */
+    public static Map<String, String> splitPairs(List<String> pairs) {
+        var values = new LinkedHashMap<String, String>();
         for (String pair : pairs) {
             int separator = pair.indexOf('=');
             if (separator < 1) {
                 throw CommandException.usage("expected KEY=VALUE, but found '" + pair + "'");
             }
-            values.put(pair.substring(0, separator), parse(pair.substring(separator + 1)));
+            values.put(pair.substring(0, separator), pair.substring(separator + 1));
         }
         return values;
     }
