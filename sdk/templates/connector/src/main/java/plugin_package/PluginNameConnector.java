@@ -11,6 +11,8 @@ import io.patchbay.api.config.SettingsBinder;
 
 import org.osgi.service.component.annotations.Component;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A connector whose broker is a spool directory, with one subdirectory per topic. */
@@ -28,6 +30,16 @@ public final class PluginNameConnector implements BridgeConnector {
     public BrokerConnection open(String name, ConfigReader reader) {
         var settings = SettingsBinder.bind(PluginNameSettings.class, reader);
         return new SpoolConnection(settings.directory());
+    }
+
+    /** Answers "patchbay bridge test". With a real broker, log in and wait for its reply. */
+    @Override
+    public String test(String name, ConfigReader reader) throws IOException {
+        Path directory = SettingsBinder.bind(PluginNameSettings.class, reader).directory();
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new IOException(directory + " is not a writable directory");
+        }
+        return "the spool directory is writable";
     }
 
     private record SpoolConnection(Path directory) implements BrokerConnection {

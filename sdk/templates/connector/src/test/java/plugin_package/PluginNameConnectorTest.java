@@ -1,9 +1,11 @@
 package plugin_package;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.testkit.BidirectionalConnectorContract;
 
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,13 @@ class PluginNameConnectorTest extends BidirectionalConnectorContract {
     @Override
     protected Map<String, Object> sourceOptions(String topic) {
         return Map.of("topic", topic);
+    }
+
+    @Test
+    void checksConnection() throws Exception {
+        assertThat(connector().test("link", ConfigReader.of(settings()))).contains("writable");
+        assertThatIOException()
+                .isThrownBy(() -> connector().test("link", ConfigReader.of(unavailableSettings())));
     }
 
     @Test

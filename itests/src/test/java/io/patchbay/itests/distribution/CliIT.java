@@ -304,8 +304,7 @@ class CliIT {
 
             peer.respond(request -> TestPeer.response(401, ""));
             assertThat(cli.expect(1, "bridge test trial").err())
-                    .contains(
-                            "cannot connect: the server answered a HEAD request with HTTP status 401");
+                    .contains("failed: the server answered a HEAD request with HTTP status 401");
             cli.run("bridge link delete trial");
         }
     }

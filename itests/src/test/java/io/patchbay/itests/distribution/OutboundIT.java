@@ -182,7 +182,7 @@ class OutboundIT {
             Map<String, Object> link = OutboundUsers.link(user, "trial", peer, Map.of());
 
             assertThat(admin.call("bondy.bridge.link.test", link).toString())
-                    .contains("link trial cannot connect", "unknown CA")
+                    .contains("the test of link trial failed", "unknown CA")
                     .doesNotContain("failed in test");
         }
     }

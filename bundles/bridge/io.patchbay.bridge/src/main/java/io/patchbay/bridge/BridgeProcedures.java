@@ -307,7 +307,8 @@ final class BridgeProcedures {
         try {
             return result(Map.of(NAME, link.name(), "result", bridges.test(link)));
         } catch (Exception e) {
-            String message = "link %s cannot connect: %s".formatted(link.name(), e.getMessage());
+            String message =
+                    "the test of link %s failed: %s".formatted(link.name(), e.getMessage());
             throw ManagementError.exception(ManagementError.INVALID_VALUE, message, LINK);
         }
     }

@@ -8,7 +8,6 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A connector for one type of external broker, registered as an OSGi service with the {@link #NAME}
@@ -100,26 +99,17 @@ public interface BridgeConnector {
      * not send records, nor disturb a link that runs with the same settings. May block for several
      * seconds.
      *
-     * <p>The default opens a connection, waits up to ten seconds until it has no {@linkplain
-     * BrokerConnection#currentError error}, and closes it.
+     * <p>Return only after the broker has answered. The default fails, because a successful {@link
+     * #open} does not prove that.
      *
      * @param name a name for client IDs and logs that differs from the link's
      * @return what was verified, for display to operators
-     * @throws Exception with a message that names the cause of the failure
+     * @throws Exception usually an {@link IOException}, with a message that names the cause of the
+     *     failure
      */
     default String test(String name, ConfigReader settings) throws Exception {
-        try (BrokerConnection connection = open(name, settings)) {
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-            Optional<String> error = connection.currentError();
-            while (error.isPresent() && System.nanoTime() - deadline < 0) {
-                Thread.sleep(100);
-                error = connection.currentError();
-            }
-            if (error.isPresent()) {
-                throw new IOException(error.get());
-            }
-            return "the connection was opened and reports no error";
-        }
+        throw new IOException(
+                "nothing was tested, because the connector has no connection check; see the status of the link's mappings");
     }
 
     /**
