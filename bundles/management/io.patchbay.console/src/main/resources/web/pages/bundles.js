@@ -8,12 +8,12 @@ import { badges, button, emptyState, iconButton, mono, status, withNote, wrapped
 import { formDialog, toastFailure } from '../ui/overlays.js';
 import { filteredTable } from '../ui/table.js';
 
-const LEVELS = { active: 'success', waiting: 'warning', failed: 'danger', rejected: 'danger', blocked: 'danger' };
+const LEVELS = { active: 'success', waiting: 'warning', trial: 'warning', failed: 'danger', rejected: 'danger', blocked: 'danger' };
 const STEP_LEVELS = { changing: 'warning', restoring: 'warning', done: 'success', 'not restored': 'danger' };
 const DEPLOYMENT_HINT = 'This needs "api.enabled" in io.patchbay.deployer.cfg and the permission patchbay.deploy.';
 
 const isDeployed = (bundle) => bundle.source?.startsWith('deploy/');
-const isInstalled = (bundle) => ['active', 'waiting', 'failed'].includes(bundle.state);
+const isInstalled = (bundle) => ['active', 'waiting', 'failed', 'standby'].includes(bundle.state);
 const isProblem = (bundle) => !['active', 'superseded'].includes(bundle.state);
 const nodeBadges = ({ nodes }) => html`<span class="node-badges">${badges(nodes)}</span>`;
 

@@ -159,6 +159,21 @@ class DeploymentIT {
         eventually().until(() -> !hasFailedBundle(reason));
     }
 
+    @Test
+    void showsTrialAndClearsItsWarningOnceHigherVersionWorks() throws Exception {
+        install(component("1", "work", ""));
+
+        write(
+                name + "-2",
+                component("2", "work", "<reference name='r' interface='acme.Missing'/>"));
+        eventually().until(this::states, List.of("2.0.0 trial", "1.0.0 standby")::equals);
+        eventually().until(() -> hasFailedBundle("acme.Missing"));
+
+        write(name + "-3", component("3", "work", ""));
+        eventually().until(() -> !hasFailedBundle("acme.Missing"));
+        assertThat(states()).contains("3.0.0 active", "2.0.0 rejected");
+    }
+
     private boolean hasFailedBundle(String reason) throws Exception {
         return router.problems("bundle_failed").entrySet().stream()
                 .anyMatch(

@@ -110,6 +110,30 @@ final class BundleReport {
         add(jar.name(), jar.version().toString(), jar.source(), jar.checksum(), state, reason);
     }
 
+    /** Adds the new version of an update that has not been accepted yet. */
+    void addTrial(BundleJar jar) {
+        String reason = "it is rolled back unless it works like the previous version";
+        add(
+                jar.name(),
+                jar.version().toString(),
+                jar.source(),
+                jar.checksum(),
+                State.TRIAL,
+                reason);
+    }
+
+    /** Adds the version that was stopped for a trial. */
+    void addStandby(BundleJar jar) {
+        String reason = "it is started again if the update fails";
+        add(
+                jar.name(),
+                jar.version().toString(),
+                jar.source(),
+                jar.checksum(),
+                State.STANDBY,
+                reason);
+    }
+
     void addInvalidFile(String file, String reason) {
         add(file, "", "deploy/" + file, "", State.REJECTED, reason);
     }

@@ -4,6 +4,8 @@ import io.patchbay.deployer.framework.ComponentInspector.Component;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 
+import org.osgi.framework.Version;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,10 @@ record BundleStatus(
         WAITING,
         /** Running, but a component has failed or rejected its configuration. */
         FAILED,
+        /** Started as an update, which may still be rolled back. */
+        TRIAL,
+        /** Stopped for an update, and started again if that fails. */
+        STANDBY,
         /** About to be started. */
         DEPLOYING,
         /** Not running, because another jar of the bundle takes precedence. */
@@ -44,8 +50,22 @@ record BundleStatus(
         BLOCKED
     }
 
-    boolean isRunning() {
-        return state == State.ACTIVE || state == State.WAITING || state == State.FAILED;
+    /**
+     * Returns whether this is the version that the node has accepted. A trial does not change it.
+     */
+    boolean isCurrent() {
+        return state == State.ACTIVE
+                || state == State.WAITING
+                || state == State.FAILED
+                || state == State.STANDBY;
+    }
+
+    /** Returns whether this jar was rejected, and the other is a higher version that works. */
+    private boolean isCorrectedBy(BundleStatus other) {
+        return state == State.REJECTED
+                && (other.state == State.ACTIVE || other.state == State.STANDBY)
+                && name.equals(other.name)
+                && Version.parseVersion(other.version).compareTo(Version.parseVersion(version)) > 0;
     }
 
     /** Returns the state and its reason as a message for operators. */
@@ -67,7 +87,8 @@ record BundleStatus(
     private static Map<String, String> reasons(List<BundleStatus> bundles, Set<State> states) {
         var reasons = new LinkedHashMap<String, String>();
         for (BundleStatus bundle : bundles) {
-            if (states.contains(bundle.state)) {
+            if (states.contains(bundle.state)
+                    && bundles.stream().noneMatch(bundle::isCorrectedBy)) {
                 String version = bundle.version.isEmpty() ? "" : "version " + bundle.version + ": ";
                 reasons.merge(bundle.name, version + bundle.reason, (a, b) -> a + "; " + b);
             }

@@ -64,7 +64,7 @@ final class ClusterInventory implements ClusterProtocol {
     static Map<String, Object> of(List<BundleStatus> bundles) {
         var inventory = new TreeMap<String, Object>();
         for (BundleStatus bundle : bundles) {
-            if (bundle.isRunning()) {
+            if (bundle.isCurrent()) {
                 var build = new TreeMap<>(bundle.toJson());
                 build.keySet().retainAll(FIELDS);
                 inventory.put(bundle.name(), build);

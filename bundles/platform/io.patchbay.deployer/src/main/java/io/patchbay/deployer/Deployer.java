@@ -776,15 +776,26 @@ final class Deployer implements StartupVerifier.Bundles {
     List<BundleStatus> status() {
         var report = new BundleReport(inspector);
         resolver.platform().forEach(report::addPlatform);
-        List<InstalledBundle> active;
+        var active = new ArrayList<InstalledBundle>();
         synchronized (this) {
-            active = List.copyOf(running.values());
+            var trials = new ArrayList<BundleJar>();
+            for (InstalledBundle current : running.values()) {
+                BundleJar trial = versionOnTrial(current);
+                if (trial == null) {
+                    active.add(current);
+                } else {
+                    trials.add(trial);
+                    report.addTrial(trial);
+                    report.addStandby(current.jar());
+                }
+            }
             Map<String, BundleJar> selected = repository.selected();
             for (BundleJar jar : repository.jars()) {
                 InstalledBundle current = running.get(jar.name());
                 Optional<String> rejection = repository.rejection(jar);
                 BundleJar winner = selected.getOrDefault(jar.name(), jar);
-                if (current == null || !current.jar().hasContentOf(jar)) {
+                if (!trials.contains(jar)
+                        && (current == null || !current.jar().hasContentOf(jar))) {
                     report.addInactive(
                             jar, rejection, winner, blockedSingletons.containsKey(jar.name()));
                 }
@@ -794,5 +805,15 @@ final class Deployer implements StartupVerifier.Bundles {
         active.forEach(report::addRunning);
         resolver.abandoned().forEach(report::addAbandoned);
         return report.sorted();
+    }
+
+    /** Returns the update for which a bundle has been stopped, if any. */
+    private @Nullable BundleJar versionOnTrial(InstalledBundle current) {
+        Change change = changes.get(current.jar().name());
+        InstalledBundle next = change == null ? null : change.next();
+        if (next == null || next.jar().hasContentOf(current.jar())) {
+            return null;
+        }
+        return current.bundle().getState() == Bundle.ACTIVE ? null : next.jar();
     }
 }
