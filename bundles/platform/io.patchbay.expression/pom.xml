@@ -17,5 +17,6 @@
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.support</artifactId></dependency>
   </dependencies>
 </project>

@@ -80,6 +80,7 @@ final class BuiltInOperators {
         register(Operator.of("random", 1, 1, BuiltInOperators::random).impure());
         register(IF);
         register(DEFAULT);
+        FormatOperators.ALL.forEach(BuiltInOperators::register);
         TextOperators.ALL.forEach(BuiltInOperators::register);
         ArithmeticOperators.ALL.forEach(BuiltInOperators::register);
         TimestampOperators.ALL.forEach(BuiltInOperators::register);

@@ -43,6 +43,10 @@ final class EvaluationContext {
         return nowMillis;
     }
 
+    DecodeBudget budget() {
+        return budget;
+    }
+
     int totalCost() {
         return totalCost;
     }

@@ -193,7 +193,7 @@ sealed interface ExpressionNode {
                                     : operator.parseArgument(values.size(), value));
                 }
                 TextOperators.chargeAhead(operator, input, values, evaluation);
-                Object result = operator.function().apply(input, values);
+                Object result = operator.function().apply(input, values, evaluation);
                 evaluation.chargeFor(result);
                 return result;
             } catch (Operator.InvalidOperandException e) {

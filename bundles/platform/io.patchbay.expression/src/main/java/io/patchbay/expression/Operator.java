@@ -21,12 +21,24 @@ record Operator(
         boolean pure,
         boolean acceptsEmpty,
         List<ArgumentParser> parsers,
-        Function function) {
+        ChargingFunction function) {
 
     /** Creates a pure operator that skips empty strings. */
     static Operator of(
             String name, int minArgs, int maxArgs, Function function, ArgumentParser... parsers) {
-        return new Operator(name, minArgs, maxArgs, true, false, List.of(parsers), function);
+        return new Operator(
+                name,
+                minArgs,
+                maxArgs,
+                true,
+                false,
+                List.of(parsers),
+                (input, arguments, evaluation) -> function.apply(input, arguments));
+    }
+
+    /** Like {@link #of}, for an operator without arguments that charges for its own memory. */
+    static Operator charging(String name, ChargingFunction function) {
+        return new Operator(name, 0, 0, true, false, List.of(), function);
     }
 
     Operator acceptingEmpty() {
@@ -59,6 +71,15 @@ record Operator(
          * @throws InvalidOperandException if the input or an argument is invalid
          */
         @Nullable Object apply(@Nullable Object input, List<@Nullable Object> arguments);
+    }
+
+    /** A {@link Function} with access to the budget of the evaluation. */
+    @FunctionalInterface
+    interface ChargingFunction {
+        @Nullable Object apply(
+                @Nullable Object input,
+                List<@Nullable Object> arguments,
+                EvaluationContext evaluation);
     }
 
     /**

@@ -38,6 +38,11 @@ class OperatorsTest {
             quoteCharacter = '^',
             textBlock =
                     """
+                    r.topic ~ mqtt:to_uri; "site.%.pump.7"
+                    r.topic ~ mqtt:to_uri ~ mqtt:to_topic; "site//pump/7"
+                    'living room/10.0.0.1' ~ mqtt:to_uri; "living%20room.10%2E0%2E0%2E1"
+                    r.list ~ string ~ json:parse; [1,null]
+                    '[nan, 2]' ~ replace(nan, null) ~ json:parse ~ last ~ add(1); 3
                     r.topic ~ level(1); "site"
                     r.topic ~ level(2); ""
                     r.topic ~ level(-2); "pump"
@@ -123,6 +128,7 @@ class OperatorsTest {
                     r.topic ~ level(5); no level 5 in a topic of 4 levels
                     r.topic ~ if(a, b); expected true, false, 1 or 0, got text
                     r.topic ~ add(1) ~ default(0); expected a number
+                    r.topic ~ json:parse; not valid JSON
                     r.n ~ split(/); expected text, got a number
                     """)
     void reportsInvalidInput(String source, String message) throws Exception {
@@ -148,6 +154,22 @@ class OperatorsTest {
         assertThatThrownBy(() -> template.evaluate(Map.of("r", "a".repeat(60_000))))
                 .isInstanceOf(EvaluationException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void parsesRepairedJson() throws Exception {
+        Template template = compile("r ~ replace('\0', '') ~ json:parse");
+
+        assertThat(template.evaluate(Map.of("r", "\uFEFF[true]\0"))).isEqualTo(List.of(true));
+    }
+
+    @Test
+    void chargesNestedJsonValuesToBudget() {
+        var context = Map.of("r", "[[" + "{},".repeat(1000) + "{}]]");
+
+        assertThatThrownBy(
+                        () -> compile("r ~ json:parse").evaluate(context, new DecodeBudget(50_000)))
+                .isInstanceOf(DecodeLimitException.class);
     }
 
     @Test

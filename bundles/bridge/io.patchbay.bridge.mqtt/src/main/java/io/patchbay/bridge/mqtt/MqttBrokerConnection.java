@@ -5,6 +5,7 @@ import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.mqtt.TopicMapper;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

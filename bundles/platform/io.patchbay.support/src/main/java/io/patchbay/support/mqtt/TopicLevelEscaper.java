@@ -1,4 +1,4 @@
-package io.patchbay.bridge.mqtt;
+package io.patchbay.support.mqtt;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

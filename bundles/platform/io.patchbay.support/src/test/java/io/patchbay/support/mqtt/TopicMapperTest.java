@@ -1,4 +1,4 @@
-package io.patchbay.bridge.mqtt;
+package io.patchbay.support.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
