@@ -12,6 +12,7 @@ import { SettingFields } from '../ui/settings.js';
 import { table } from '../ui/table.js';
 import { MATCH_POLICIES } from './grants.js';
 import {
+  INBOUND_VALUE, OUTBOUND_VALUE,
   connectorOf, connectors, editMapping, errorsByNode, lag, loadConnectors, mappingState, removeMapping, route, setPaused,
 } from './mapping.js';
 
@@ -65,10 +66,12 @@ async function removeLink({ name }) {
   });
 }
 
-function toMapping({ name, bridge, direction, realm, topic, match, target }, options) {
+function toMapping({ name, bridge, direction, realm, topic, match, target, value, argument }, options) {
   return direction === OUTBOUND
-    ? { name, bridge, match: { realm, topic, options: { match } }, action: { topic: target || undefined, options } }
-    : { name, bridge, from: { encoding: 'json', ...options }, action: { type: 'wamp_publish', realm, topic } };
+    ? { name, bridge, match: { realm, topic, options: { match } },
+      action: { topic: target || undefined, value: value || undefined, options } }
+    : { name, bridge, from: { encoding: 'json', ...options },
+      action: { type: 'wamp_publish', realm, topic, args: argument ? [argument] : undefined } };
 }
 
 async function addMapping() {
@@ -86,7 +89,7 @@ async function addMapping() {
   const sinks = optionsOfLinks('sink', ['action', 'options'], OUTBOUND);
   formDialog({
     title: 'Add a mapping',
-    text: 'Records from a broker are decoded as JSON. To add filters, keys or retry settings, edit the mapping as JSON afterwards.',
+    text: 'To add filters or retry settings, edit the mapping as JSON afterwards.',
     submitLabel: 'Add',
     fields: [
       { name: 'direction', label: 'Direction', member: 'from', type: 'tabs', options: [OUTBOUND, INBOUND] },
@@ -101,6 +104,9 @@ async function addMapping() {
         isHalfWidth: true, when: isOutbound },
       { name: 'target', label: 'Broker topic or URL path', member: 'action/topic', when: isOutbound,
         help: 'By default, the topic of the event.' },
+      { ...OUTBOUND_VALUE, name: 'value', when: isOutbound, help: `${OUTBOUND_VALUE.help} It is encoded as JSON.` },
+      { ...INBOUND_VALUE, name: 'argument', when: (input) => !isOutbound(input),
+        help: `${INBOUND_VALUE.help} Records are decoded as JSON.` },
       ...sinks.flatMap(({ fields }) => fields),
     ],
     action: async (values) => {

@@ -12,6 +12,16 @@ import { MATCH_POLICIES } from './grants.js';
 
 const LEVELS = { running: 'success', paused: 'warning', degraded: 'warning', failing: 'danger' };
 
+export const OUTBOUND_VALUE = {
+  label: 'Value', member: 'action/value', placeholder: '{{event}}',
+  help: 'What the broker receives, such as {{event.kwargs}} or {{event.args |> head}}. By default, the whole event.',
+};
+
+export const INBOUND_VALUE = {
+  label: 'Value', member: 'action/args', placeholder: '{{record.value}}',
+  help: 'The WAMP argument, such as {{record.value.price}}. By default, the value of the record.',
+};
+
 export const connectors = new Resource(() => api.get('/bridge_connectors'));
 
 export const connectorOf = (link) => connectors.data?.find(({ name }) => name === link.connector);
@@ -72,6 +82,7 @@ function routeFields({ match, action }) {
       { name: 'match/options/match', label: 'Match', type: 'select', options: ['', ...MATCH_POLICIES],
         placeholder: 'Default (exact)', isHalfWidth: true },
       { name: 'action/topic', label: 'Broker topic or URL path', help: 'By default, the topic of the event.' },
+      { ...OUTBOUND_VALUE, name: 'action/value' },
     ];
   }
   return [
@@ -97,15 +108,22 @@ export async function editMapping(definition) {
     ...routeFields(definition),
     { name: 'filter', label: 'Filter', placeholder: 'None' },
   ].map((field) => ({ ...field, value: valueAt(field.name.split('/')) ?? '' })).filter(({ value }) => typeof value === 'string');
+  // Any other form of the arguments can be edited only as JSON.
+  const { args = [''] } = definition.action;
+  const hasArgument = !definition.match && Array.isArray(args) && args.length === 1 && typeof args[0] === 'string';
+  if (hasArgument) {
+    fields.push({ ...INBOUND_VALUE, name: 'action/args', value: args[0] });
+  }
+  const toMember = (name, text) => (name === 'action/args' && text ? [text] : text);
   formDialog({
     title: `Edit mapping ${definition.name}`,
-    text: html`For keys, values, the queue and retries,
+    text: html`For ${definition.match ? 'keys, structured values, the queue' : 'further arguments, the encoding'} and retries,
       <button type="button" class="btn btn-link text-reset p-0 border-0 align-baseline" @click=${() => editJson(definition)}>edit it as JSON</button>.`,
     fields: [...fields, ...options.fields],
     action: (values) => {
       const edited = fields
         .filter(({ name, value }) => values[name] !== value)
-        .reduce((document, { name }) => withValue(document, name.split('/'), values[name]),
+        .reduce((document, { name }) => withValue(document, name.split('/'), toMember(name, values[name])),
           withValue(definition, parent, options.read(values)));
       return saveMapping(definition, { action: {}, ...definition.from && { from: {} }, ...edited });
     },

@@ -257,7 +257,11 @@ class ConsoleIT {
             user.fill("URL", "http://127.0.0.1:" + webhook.getAddress().getPort()).submit("Add");
             user.click("Edit link erp").submit("Save");
             user.click("Add mapping").fill("Name", "orders").fill("Realm", "realm1");
+            user.choose("Broker to WAMP").sees("decoded as JSON");
+            user.choose("WAMP to broker").sees("encoded as JSON").fill("Value", "{{event.args}}");
             user.fill("WAMP topic", "com.typo").submit("Add").click("Edit mapping orders");
+            user.await(
+                    "document.querySelector('[name=\"action/value\"]')?.value === '{{event.args}}'");
             user.fill("WAMP topic", "com.orders").checkAccessibility().submit("Save");
             user.sees("com.orders in realm1");
             user.sees("Running").click("Pause orders").sees("→ erp Paused");
