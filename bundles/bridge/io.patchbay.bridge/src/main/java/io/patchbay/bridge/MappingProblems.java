@@ -39,7 +39,7 @@ final class MappingProblems {
             String name = mapping.spec().name();
             MappingHealth health = mapping.health();
             switch (health.state()) {
-                case RUNNING -> {}
+                case STARTING, RUNNING -> {}
                 case PAUSED ->
                         paused.put(
                                 name,

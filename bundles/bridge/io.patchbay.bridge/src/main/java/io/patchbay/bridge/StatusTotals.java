@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class StatusTotals {
 
     private static final String LAST_ERROR_TIME = "last_error_time";
-    private static final List<String> BAD_STATES = List.of("degraded", "failing");
+    private static final List<String> BAD_STATES = List.of("starting", "degraded", "failing");
 
     private StatusTotals() {}
 

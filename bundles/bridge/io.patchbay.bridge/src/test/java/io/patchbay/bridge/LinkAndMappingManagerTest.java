@@ -58,6 +58,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -588,6 +589,49 @@ class LinkAndMappingManagerTest {
         await(() -> opened.get() == 2 && mapping.health().state() == MappingHealth.State.RUNNING);
         assertThat(closed).hasValue(1);
         assertThat(mapping.stats.lastError().cause()).isEqualTo("the thread has died");
+    }
+
+    @Test
+    void isStartingUntilSourceHasOpened() throws Exception {
+        var requested = new CountDownLatch(1);
+        var subscribed = new CountDownLatch(1);
+        var source =
+                new Source() {
+                    @Override
+                    public void pause() {}
+
+                    @Override
+                    public void resume() {}
+
+                    @Override
+                    public void close() {}
+                };
+        var connection =
+                new BrokerConnection() {
+                    @Override
+                    public Source source(
+                            String mapping, int shard, ConfigReader options, RecordHandler handler)
+                            throws InterruptedException {
+                        requested.countDown();
+                        subscribed.await();
+                        return source;
+                    }
+
+                    @Override
+                    public void close() {}
+                };
+        bridges.addConnector("list", (name, settings) -> connection, Map.of("service.ranking", 1));
+        var from = Map.of("encoding", "string");
+        var action = Map.of("type", "wamp_publish", "realm", FakeRealm.NAME);
+        apply(
+                MappingSpec.read(
+                        Map.of("name", "in", "bridge", "list", "from", from, "action", action)));
+        RunningMapping mapping = bridges.mapping("in").orElseThrow();
+
+        requested.await();
+        await(() -> mapping.health().state() == MappingHealth.State.STARTING);
+        subscribed.countDown();
+        await(() -> mapping.health().state() == MappingHealth.State.RUNNING);
     }
 
     @Test

@@ -9,11 +9,14 @@ import io.patchbay.support.mqtt.TopicMapper;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A link to an MQTT broker. Each mapping has its own MQTT connection, so mappings do not block each
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * router's will message.
  */
 final class MqttBrokerConnection implements BrokerConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttBrokerConnection.class);
     private static final long PROBE_EXPIRY_SECONDS = 300;
 
     private final MqttBrokerSettings broker;
@@ -42,10 +46,28 @@ final class MqttBrokerConnection implements BrokerConnection {
         var connection =
                 new ReconnectingConnection(
                         new ConnectionOpener(broker, session, MqttListener.NONE),
-                        CompletableFuture::completedStage,
+                        MqttBrokerConnection::publishBirth,
                         cause -> {});
         connection.connect();
         return connection;
+    }
+
+    /** A refusal does not end the connection, which would make the broker publish the will. */
+    private static CompletionStage<?> publishBirth(PahoConnection connection) {
+        OutboundMessage birth = connection.broker.birth();
+        if (birth == null) {
+            return CompletableFuture.completedStage(null);
+        }
+        CompletionStage<Void> published = connection.publish(birth);
+        connection.flush();
+        return published.exceptionallyCompose(
+                failure -> {
+                    LOG.warn(
+                            "Failed to publish the MQTT birth message to {}: {}; retrying on the next connection",
+                            birth.topic(),
+                            MqttErrorClassifier.describe(failure));
+                    return CompletableFuture.completedStage(null);
+                });
     }
 
     @Override

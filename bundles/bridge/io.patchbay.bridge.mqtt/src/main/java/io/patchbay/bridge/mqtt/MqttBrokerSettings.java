@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param client opens the sockets; the link owns it
  * @param maxPacketBytes the size of the largest packet that may be sent
  * @param hasMonitor whether the link has a connection of its own, which also registers the will
+ * @param birth the message that this connection publishes whenever it has connected
  */
 record MqttBrokerSettings(
         String clientIdPrefix,
@@ -27,7 +28,8 @@ record MqttBrokerSettings(
         int keepAliveSeconds,
         int maxPacketBytes,
         boolean hasMonitor,
-        MqttSessionOptions.@Nullable Will will) {
+        MqttSessionOptions.@Nullable Will will,
+        @Nullable OutboundMessage birth) {
     /** The largest Remaining Length that MQTT can encode. */
     static final int MAX_PACKET_BYTES = 268_435_455;
 
@@ -43,7 +45,8 @@ record MqttBrokerSettings(
                 (int) link.keepAlive().toSeconds(),
                 link.maxPacketBytes(),
                 link.hasMonitor(),
-                link.will().toMessage().orElse(null));
+                link.will().toMessage().orElse(null),
+                link.birth().toMessage().orElse(null));
     }
 
     /** Returns whether each connection needs an OAuth token as its password. */
@@ -63,7 +66,8 @@ record MqttBrokerSettings(
                 keepAliveSeconds,
                 maxPacketBytes,
                 hasMonitor,
-                will);
+                will,
+                birth);
     }
 
     /** Returns the exact client ID if there is one, and otherwise generates one from the name. */

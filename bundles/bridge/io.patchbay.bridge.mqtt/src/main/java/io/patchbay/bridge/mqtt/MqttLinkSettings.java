@@ -47,6 +47,7 @@ record MqttLinkSettings(
                 @Description("Whether the link opens a connection of its own.")
                 boolean hasMonitor,
         Will will,
+        Birth birth,
         ConnectionSettings connection) {
     static final String MAX_PACKET = MqttBrokerSettings.MAX_PACKET_BYTES + "B";
 
@@ -126,12 +127,7 @@ record MqttLinkSettings(
                     @Description("Whether the will message is retained.")
                     boolean retain) {
         Will {
-            MqttStringValidator.requireValid(topic, "will.topic");
-            require(
-                    topic.map(TopicFilters::isValidName).orElse(payload.isEmpty()),
-                    "will.topic",
-                    "a topic name without wildcards");
-            MqttStringValidator.requireFits(payload, "will.payload");
+            requireValidMessage("will", topic, payload);
         }
 
         Optional<MqttSessionOptions.Will> toMessage() {
@@ -139,6 +135,30 @@ record MqttLinkSettings(
                     it ->
                             new MqttSessionOptions.Will(
                                     it, payload.orElse(new byte[0]), qos, retain));
+        }
+    }
+
+    /** The message that is published after connecting, which is unused without a topic. */
+    record Birth(
+            @Setting(key = "birth.topic")
+                    @Description("Topic of the birth message, which is published after connecting.")
+                    Optional<String> topic,
+            @Setting(key = "birth.payload") @Description("Payload of the birth message.")
+                    Optional<byte[]> payload,
+            @Setting(key = "birth.qos", byDefault = "1", max = "2")
+                    @Description("QoS level of the birth message.")
+                    int qos,
+            @Setting(key = "birth.retain", byDefault = "false")
+                    @Description("Whether the birth message is retained.")
+                    boolean retain) {
+        Birth {
+            requireValidMessage("birth", topic, payload);
+        }
+
+        Optional<OutboundMessage> toMessage() {
+            byte[] bytes = payload.orElse(new byte[0]);
+            return topic.map(
+                    it -> new OutboundMessage(it, bytes, qos, retain, PublishProperties.NONE));
         }
     }
 
@@ -167,9 +187,23 @@ record MqttLinkSettings(
                 hasMonitor || will.topic().isEmpty(),
                 "monitor",
                 "true, because that connection registers the will");
+        require(
+                hasMonitor || birth.topic().isEmpty(),
+                "monitor",
+                "true, because that connection publishes the birth message");
         MqttStringValidator.requireValid(username, "username");
         MqttStringValidator.requireFits(
                 password.map(it -> it.getBytes(StandardCharsets.UTF_8)), "password");
+    }
+
+    private static void requireValidMessage(
+            String key, Optional<String> topic, Optional<byte[]> payload) {
+        MqttStringValidator.requireValid(topic, key + ".topic");
+        require(
+                topic.map(TopicFilters::isValidName).orElse(payload.isEmpty()),
+                key + ".topic",
+                "a topic name without wildcards");
+        MqttStringValidator.requireFits(payload, key + ".payload");
     }
 
     static MqttLinkSettings of(ConfigReader settings) {

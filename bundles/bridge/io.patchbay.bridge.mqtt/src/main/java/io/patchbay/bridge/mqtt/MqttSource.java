@@ -52,6 +52,9 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     /** The broker on which the session is known to have the subscriptions. */
     private volatile @Nullable MqttEndpoint subscribedEndpoint;
 
+    /** Whether a new session still waits for its subscriptions after a lost connection. */
+    private volatile boolean isResubscribing;
+
     private volatile boolean hasSubscribed;
     private volatile boolean hasReportedLoss;
     private volatile boolean isDrained;
@@ -145,6 +148,9 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     }
 
     private CompletionStage<?> subscribe(PahoConnection next, List<String> obsolete) {
+        if (next.isSessionPresent()) {
+            isResubscribing = false;
+        }
         if (hasReportedLoss) {
             hasReportedLoss = false;
             LOG.info("Mapping {}: reconnected to the MQTT broker {}", mapping, next.endpoint);
@@ -170,6 +176,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
                         () -> {
                             subscribedEndpoint = next.endpoint;
                             hasSubscribed = true;
+                            isResubscribing = false;
                             started.complete(null);
                         });
     }
@@ -204,6 +211,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     }
 
     private void onConnectionLost(Throwable cause) {
+        isResubscribing = hasSubscribed;
         if (!started.completeExceptionally(cause) && !isClosed && !hasReportedLoss) {
             hasReportedLoss = true;
             LOG.warn(
@@ -217,6 +225,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     public synchronized boolean awaitCapacity(long timeoutNanos) throws InterruptedException {
         if (!hasCapacity()) {
             started.complete(null); // SUBACK is behind the backlog of the session
+            isResubscribing = false;
             TimeUnit.NANOSECONDS.timedWait(this, timeoutNanos);
         }
         return hasCapacity();
@@ -350,6 +359,9 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     @Override
     public Optional<String> currentError() {
         ReconnectingConnection current = connection;
+        if (current != null && isResubscribing) {
+            return current.currentError().or(() -> Optional.of("not subscribed yet"));
+        }
         return current == null
                 ? Optional.empty()
                 : current.currentError()

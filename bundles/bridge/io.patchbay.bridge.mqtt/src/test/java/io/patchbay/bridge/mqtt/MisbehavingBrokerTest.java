@@ -39,6 +39,8 @@ class MisbehavingBrokerTest {
     private volatile String afterSubscribe = "";
     private volatile String afterPublish = "";
     private volatile String subscribeReason = "01";
+    private volatile boolean ignoresSubscribe;
+    private volatile Socket subscriber;
 
     MisbehavingBrokerTest() throws IOException {
         Thread.ofVirtual().start(this::accept);
@@ -47,6 +49,24 @@ class MisbehavingBrokerTest {
     @AfterEach
     void stop() throws IOException {
         server.close();
+    }
+
+    @Test
+    void reportsErrorUntilNewSessionHasSubscribed() throws Exception {
+        var options = ConfigReader.of(Map.of("topics", "#"));
+        try (BrokerConnection connection = connect();
+                Source source =
+                        connection.source("in", 0, options, new RecordingRecordHandler(true))) {
+            ignoresSubscribe = true;
+            subscriber.close();
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(
+                            () -> assertThat(source.currentError()).contains("not subscribed yet"));
+
+            ignoresSubscribe = false;
+            subscriber.close();
+            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+        }
     }
 
     @Test
@@ -209,6 +229,12 @@ class MisbehavingBrokerTest {
             while (true) {
                 int type = input.readUnsignedByte() & 0xF0;
                 byte[] body = input.readNBytes(input.readUnsignedByte());
+                if (type == 0x80) {
+                    subscriber = client;
+                    if (ignoresSubscribe) {
+                        continue;
+                    }
+                }
                 String answer =
                         switch (type) {
                             case 0x10 -> "2006 0000 03 21ffff"; // Receive Maximum 65535

@@ -411,7 +411,8 @@ class MqttConnectorIT {
 
     @ParameterizedTest
     @MethodSource("brokersAndVersions")
-    void publishesWillOnConnectionLoss(Kind kind, String version) throws Exception {
+    void publishesBirthOnEveryConnectionAndWillOnItsLoss(Kind kind, String version)
+            throws Exception {
         String topic = uniqueTopic();
         var handler = new RecordingRecordHandler(true);
         Map<String, Object> will = Map.of("topic", topic, "payload", "gone");
@@ -427,12 +428,17 @@ class MqttConnectorIT {
                                 "version",
                                 version,
                                 "will",
-                                will)) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> connection.currentError().isEmpty());
+                                will,
+                                "birth",
+                                Map.of("topic", topic, "payload", "here"))) {
+            handler.awaitRecords(1);
+            assertThat(connection.currentError()).isEmpty();
 
             proxy.block();
+            handler.awaitRecords(2);
+            proxy.unblock();
 
-            assertThat(handler.awaitRecords(1).payloads()).containsExactly("gone");
+            assertThat(handler.awaitRecords(3).payloads()).containsExactly("here", "gone", "here");
         }
     }
 

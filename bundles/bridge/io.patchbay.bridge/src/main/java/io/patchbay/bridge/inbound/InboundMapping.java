@@ -295,6 +295,11 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     }
 
     @Override
+    protected boolean isStarting() {
+        return activeSources.isEmpty() && !assignedShards().isEmpty();
+    }
+
+    @Override
     protected String inputError() {
         if (isWaitingForStartup || !context.isRoutingReady().getAsBoolean()) {
             return "waiting for the router to start";

@@ -9,6 +9,8 @@ package io.patchbay.bridge.mapping;
 public record MappingHealth(State state, String error, boolean isLasting) {
     /** The states, whose string form is the one that operators see. */
     public enum State {
+        /** An inbound mapping has no error, but has not subscribed at the broker yet. */
+        STARTING("starting"),
         /** Data flows, or would. */
         RUNNING("running"),
         PAUSED("paused"),

@@ -345,18 +345,27 @@ public abstract class RunningMapping implements AutoCloseable {
 
     /** Returns the state. Must be called periodically, to notice a lack of progress. */
     public final MappingHealth health() {
-        return healthMonitor.update(
-                new HealthMonitor.Sample(
-                        spec.isPaused(),
-                        currentError(),
-                        partialError(),
-                        hasBacklog(),
-                        stats.delivered.sum()
-                                + stats.failed.sum()
-                                + stats.filtered.sum()
-                                + stats.looped.sum(),
-                        stats.lostBySubscribers.sum()),
-                System.nanoTime());
+        MappingHealth health =
+                healthMonitor.update(
+                        new HealthMonitor.Sample(
+                                spec.isPaused(),
+                                currentError(),
+                                partialError(),
+                                hasBacklog(),
+                                stats.delivered.sum()
+                                        + stats.failed.sum()
+                                        + stats.filtered.sum()
+                                        + stats.looped.sum(),
+                                stats.lostBySubscribers.sum()),
+                        System.nanoTime());
+        return health.state() == MappingHealth.State.RUNNING && isStarting()
+                ? new MappingHealth(MappingHealth.State.STARTING, "", false)
+                : health;
+    }
+
+    /** Returns whether the mapping has yet to open its input. */
+    protected boolean isStarting() {
+        return false;
     }
 
     protected boolean hasBacklog() {
