@@ -81,6 +81,25 @@
         <version>3.14.1</version>
       </plugin>
       <plugin>
+        <!-- Lists the jars that bnd.bnd embeds: all dependencies in the scopes compile and runtime. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.patchbay</excludeGroupIds>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>,</pathSeparator>
+              <outputProperty>embedded.jars</outputProperty>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Generates the OSGi manifest and component descriptions; see bnd.bnd. -->
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>

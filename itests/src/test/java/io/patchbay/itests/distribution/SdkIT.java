@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.cfg.PackageVersion;
+
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
@@ -43,6 +45,7 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -57,6 +60,10 @@ class SdkIT {
             Map.of(
                     "connector",
                     "file-spool",
+                    "sink",
+                    "file-out",
+                    "source",
+                    "file-in",
                     "auth",
                     "api-key",
                     "serializer",
@@ -76,6 +83,7 @@ class SdkIT {
               <modules>
                 <module>file-spool</module><module>api-key</module><module>tlv</module>
                 <module>chat-rules</module><module>greeter</module>
+                <module>file-out</module><module>file-in</module>
               </modules>
             </project>
             """;
@@ -113,6 +121,7 @@ class SdkIT {
             run(generator);
         }
         Files.writeString(folder.resolve("pom.xml"), AGGREGATOR);
+        addLibraryToConnector();
         buildLog = run(maven("package"));
 
         String spool = Files.createDirectory(folder.resolve("spool")).toString();
@@ -130,6 +139,23 @@ class SdkIT {
         Files.writeString(
                 router.etc("realms.json"), "[" + readmeJson("auth") + "," + realms.substring(1));
         router.withPlugin(jar("service")).start();
+    }
+
+    /** Makes the connector's component need a library and that library's own dependencies. */
+    private static void addLibraryToConnector() throws IOException {
+        Path pom = folder.resolve("file-spool/pom.xml");
+        String dependency =
+                "<dependency><groupId>com.fasterxml.jackson.core</groupId>"
+                        + "<artifactId>jackson-databind</artifactId><version>"
+                        + PackageVersion.VERSION
+                        + "</version></dependency>";
+        Files.writeString(
+                pom, Files.readString(pom).replaceFirst("<dependencies>", "$0" + dependency));
+        Path source =
+                pom.resolveSibling(
+                        "src/main/java/com/example/connector/filespool/FileSpoolConnector.java");
+        String use = "static { new com.fasterxml.jackson.databind.ObjectMapper().valueToTree(1); }";
+        Files.writeString(source, Files.readString(source).replaceFirst("@Override", use + "$0"));
     }
 
     @AfterAll
@@ -201,6 +227,8 @@ class SdkIT {
         for (String test :
                 List.of(
                         "FileSpoolConnector",
+                        "FileOutConnector",
+                        "FileInConnector",
                         "ApiKeyAuth",
                         "TlvSerializer",
                         "ChatRulesInterceptor",
@@ -238,6 +266,15 @@ class SdkIT {
 
         assertThat(run(maven("--file", "shop", "test")))
                 .containsPattern("Tests run: 1.* in ShopTest");
+    }
+
+    @Test
+    void embedsLibraryWithItsDependencies() throws IOException {
+        try (var jar = new JarFile(jar("connector").toFile())) {
+            assertThat(jar.getManifest().getMainAttributes().getValue("Bundle-ClassPath"))
+                    .contains("jackson-databind", "jackson-core", "jackson-annotations")
+                    .doesNotContain("patchbay", "slf4j", "junit");
+        }
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -25,7 +24,8 @@ import javax.lang.model.SourceVersion;
  * placeholders in the templates are valid Java, so that the templates can be formatted.
  */
 public final class PluginGenerator {
-    private static final String KINDS = "connector, auth, serializer, interceptor or service";
+    private static final String KINDS =
+            "connector, sink, source, auth, serializer, interceptor or service";
     private static final Option KIND = Option.parameter("KIND", KINDS + ".");
     private static final Option PLUGIN_NAME =
             Option.parameter(
@@ -48,6 +48,13 @@ public final class PluginGenerator {
                     "",
                     "service",
                     "");
+
+    /**
+     * The one-way connectors, whose templates replace files of the connector template. Each keeps
+     * the class of the other direction only for its tests.
+     */
+    private static final Map<String, String> TEST_HELPERS =
+            Map.of("sink", "SpoolSource.java", "source", "SpoolSink.java");
 
     private PluginGenerator() {}
 
@@ -95,9 +102,9 @@ public final class PluginGenerator {
 
     /** Creates the project in a new subdirectory of the parent. */
     static void generate(String kind, String name, Path home, Path parent) throws IOException {
-        validate(kind, name, parent);
+        validate(baseKind(kind), name, parent);
         Path project = parent.resolve(name);
-        String packageName = "com.example." + kind + "." + name.replace("-", "");
+        String packageName = "com.example." + baseKind(kind) + "." + name.replace("-", "");
         String className =
                 Stream.of(name.split("-"))
                         .map(
@@ -127,10 +134,14 @@ public final class PluginGenerator {
         }
     }
 
+    private static String baseKind(String kind) {
+        return TEST_HELPERS.containsKey(kind) ? "connector" : kind;
+    }
+
     private static void copyTemplates(
             String kind, Path home, Path project, String packageName, Map<String, String> values)
             throws IOException {
-        for (String template : List.of("common", kind)) {
+        for (String template : Stream.of("common", baseKind(kind), kind).distinct().toList()) {
             Path root = home.resolve("sdk/templates").resolve(template);
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -138,6 +149,9 @@ public final class PluginGenerator {
                             root.relativize(file)
                                     .toString()
                                     .replace("plugin_package", packageName.replace('.', '/'));
+                    if (file.getFileName().toString().equals(TEST_HELPERS.get(kind))) {
+                        path = path.replaceFirst("main", "test");
+                    }
                     Path target = project.resolve(substitute(path, values));
                     Files.createDirectories(target.getParent());
                     Files.writeString(target, substitute(Files.readString(file), values));

@@ -42,8 +42,21 @@ class PluginGeneratorTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"sink, SpoolSink, SpoolSource", "source, SpoolSource, SpoolSink"})
+    void generatesOneDirection(String kind, String present, String absent) throws IOException {
+        PluginGenerator.generate(kind, "db", SOURCE_ROOT, directory);
+
+        Path sources = directory.resolve("db/src/main/java/com/example/connector/db");
+        assertThat(sources.resolve("DbConnector.java"))
+                .content()
+                .contains(present)
+                .doesNotContain(absent);
+        assertThat(sources.resolve(absent + ".java")).doesNotExist();
+    }
+
+    @ParameterizedTest
     @CsvSource({
-        "transport, quic, 'expected connector, auth, serializer, interceptor or service'",
+        "transport, quic, 'expected connector, sink, source, auth, serializer, interceptor or service'",
         "connector, Nats, lower-case",
         "connector, 0mq, lower-case",
         "connector, ../nats, lower-case",

@@ -1,0 +1,52 @@
+package plugin_package;
+
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.SettingTypes;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.SettingsBinder;
+
+import org.osgi.service.component.annotations.Component;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A connector whose broker is a spool directory, with one subdirectory per topic. */
+@Component(property = BridgeConnector.NAME + "=plugin-name")
+public final class PluginNameConnector implements BridgeConnector {
+    @Override
+    public SettingTypes settingTypes() {
+        return new SettingTypes(
+                PluginNameSettings.class, SettingTypes.None.class, SettingTypes.None.class);
+    }
+
+    @Override
+    public BrokerConnection open(String name, ConfigReader reader) {
+        var settings = SettingsBinder.bind(PluginNameSettings.class, reader);
+        return new SpoolConnection(settings.directory());
+    }
+
+    /** Answers "patchbay bridge test". With a real broker, log in and wait for its reply. */
+    @Override
+    public String test(String name, ConfigReader reader) throws IOException {
+        Path directory = SettingsBinder.bind(PluginNameSettings.class, reader).directory();
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new IOException(directory + " is not a writable directory");
+        }
+        return "the spool directory is writable";
+    }
+
+    private record SpoolConnection(Path directory) implements BrokerConnection {
+        @Override
+        public Sink sink(String mapping, ConfigReader options) {
+            return new SpoolSink(directory);
+        }
+
+        @Override
+        public void close() {
+            // Close the broker's client here. The sinks are already closed.
+        }
+    }
+}
