@@ -1,6 +1,5 @@
 package plugin_package;
 
-
 import io.patchbay.testkit.TestRouter;
 
 import org.junit.jupiter.api.Test;

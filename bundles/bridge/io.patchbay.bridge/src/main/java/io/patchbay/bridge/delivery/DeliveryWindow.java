@@ -356,7 +356,7 @@ public final class DeliveryWindow<T> {
         } else if (delivery.isProbe && delivery.history.kind() == Kind.UNAVAILABLE) {
             queue.nextProbe =
                     delivery; // the oldest record may have crashed the receiver, and would do so
-                              // again
+            // again
         }
         if (!isStuck(queue)) {
             stuckSinceNanos = stuck.isEmpty() ? now : stuckSinceNanos;
