@@ -354,9 +354,8 @@ public final class DeliveryWindow<T> {
         if (delivery.history.mayBeAtFault()) {
             queue.triedSequence = Math.max(queue.triedSequence, delivery.sequence);
         } else if (delivery.isProbe && delivery.history.kind() == Kind.UNAVAILABLE) {
-            queue.nextProbe =
-                    delivery; // the oldest record may have crashed the receiver, and would do so
-            // again
+            // The oldest record may have crashed the receiver, and would do so again.
+            queue.nextProbe = delivery;
         }
         if (!isStuck(queue)) {
             stuckSinceNanos = stuck.isEmpty() ? now : stuckSinceNanos;
