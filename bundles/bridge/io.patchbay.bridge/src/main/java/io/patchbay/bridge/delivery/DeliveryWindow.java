@@ -43,6 +43,11 @@ public final class DeliveryWindow<T> {
 
     private static final long OVERTAKE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long HANG_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** This many interrupted probes suggest a crash, and as many are then sent on their own. */
+    private static final int INTERRUPTED_PROBES = 4;
+
     /** Even a source that cannot wait gets this long, so that a single retry costs no record. */
     private static final long SOURCE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -285,7 +290,11 @@ public final class DeliveryWindow<T> {
         endAttempt(delivery, now);
         var context =
                 new FailureModel.Context(
-                        isOverload, isUrgent(delivery), queue.faultyRecords, stuck.size());
+                        isOverload,
+                        failure.kind() == Kind.TIMED_OUT && now - delivery.sentNanos >= HANG_NANOS,
+                        isUrgent(delivery),
+                        queue.faultyRecords,
+                        stuck.size());
         stats.recordError(failure.cause());
         if (delivery.isProbe) {
             queue.isHalted = true;
@@ -294,9 +303,9 @@ public final class DeliveryWindow<T> {
             case RETRY -> keep(delivery, now);
             case FAULTY -> {
                 queue.faultyRecords += failure.kind() == Kind.REJECTED ? 0 : 1;
-                if (failure.kind() == Kind.REFUSED) {
-                    stalls.onRefused(queue.key.topic(), describe(delivery), now);
-                } else if (!policy.isAtLeastOnce()) {
+                stalls.onFaulty(
+                        queue.key.topic(), describe(delivery), failure.kind() == Kind.REFUSED, now);
+                if (!policy.isAtLeastOnce()) {
                     stalls.onDiscarded(describe(delivery), false);
                 }
                 deadLetter(delivery);
@@ -353,10 +362,8 @@ public final class DeliveryWindow<T> {
         queue.waiting.put(delivery.sequence, delivery);
         if (delivery.history.mayBeAtFault()) {
             queue.triedSequence = Math.max(queue.triedSequence, delivery.sequence);
-        } else if (delivery.isProbe && delivery.history.kind() == Kind.UNAVAILABLE) {
-            // The oldest record may have crashed the receiver, and would do so again.
-            queue.nextProbe = delivery;
         }
+        repeatProbeAfterCrash(delivery);
         if (!isStuck(queue)) {
             stuckSinceNanos = stuck.isEmpty() ? now : stuckSinceNanos;
             queue.stuckSinceNanos = now;
@@ -365,6 +372,18 @@ public final class DeliveryWindow<T> {
         }
         if (!isStuck(queue) || queue.head() == delivery) {
             stuck.put(queue, describe(delivery));
+        }
+    }
+
+    /** If the oldest record crashes its receiver, a probe can only succeed without following it. */
+    private void repeatProbeAfterCrash(Delivery<T> failed) {
+        KeyQueue<T> queue = failed.queue;
+        boolean isUnavailable = failed.history.kind() == Kind.UNAVAILABLE;
+        if (failed.isProbe && isUnavailable) {
+            queue.interruptedProbes = (queue.interruptedProbes + 1) % (2 * INTERRUPTED_PROBES);
+            queue.nextProbe = queue.interruptedProbes >= INTERRUPTED_PROBES ? failed : null;
+        } else if (failed.isProbe || isUnavailable) {
+            queue.interruptedProbes = 0;
         }
     }
 
@@ -399,6 +418,7 @@ public final class DeliveryWindow<T> {
             queue.faultyRecords = 0;
             queue.waiting.remove(accepted.sequence);
             finish(accepted);
+            stalls.onSuccess(queue.key.topic());
             unstick(queue);
             owner.onDelivered(accepted.record);
         }
@@ -569,7 +589,8 @@ public final class DeliveryWindow<T> {
             stuck.remove(queue);
             stuckRecords -= queue.size();
         }
-        if (stall != null && stuck.isEmpty()) {
+        Stall current = stall;
+        if (current != null && !current.isPartial() && stuck.isEmpty()) {
             updateStall(clock.getAsLong());
         }
     }

@@ -22,8 +22,14 @@ final class FailureModel {
     /** This many rejections in a row are taken at their word. More point to the mapping. */
     static final int MAX_REJECTIONS = 10;
 
-    /** How often a suspect may fail with an error that a retry could cure. */
-    static final int MAX_STRIKES = 10;
+    // How often a suspect may fail; see attemptsFor.
+    private static final int ATTEMPTS = 10;
+    private static final int REFUSED_ATTEMPTS = 7;
+    private static final int COSTLY_ATTEMPTS = 2;
+    private static final int FLAKY_ATTEMPTS = 100;
+
+    /** A destination is flaky if more than this share of its successes needed a retry. */
+    private static final double FLAKY_SHARE = 0.1;
 
     /** After this many faulty records in a row, any failure of their key counts as a rejection. */
     private static final int FAULTY_KEY_RECORDS = 2;
@@ -65,15 +71,19 @@ final class FailureModel {
         private int failures;
         private int limitedFailures;
         private int backoffStep;
+
+        /** The failures as a suspect. */
         private int strikes;
+
+        private boolean isOutOfAttempts;
         private long sentTick;
         private long successTickAtSend;
-        private long failedTick;
 
         /** Only the success of a record that was sent after this tick is new evidence. */
         private long evidenceTick;
 
         private long successesAtFirstFailure;
+        private long recoveriesAtFirstFailure;
 
         /** Whether another record has succeeded between the previous attempt and this one. */
         private boolean followsSuccess;
@@ -108,11 +118,17 @@ final class FailureModel {
      * The circumstances of a failure.
      *
      * @param isOverload whether the mapping's other attempts have caused a timeout
+     * @param hasHung whether the attempt has occupied a slot for long before it timed out
      * @param isUrgent whether the record holds up valid records, or is about to fill the queue
      * @param faultyRecords see {@link KeyQueue#faultyRecords}
      * @param stuckKeys the number of keys that wait for a retry
      */
-    record Context(boolean isOverload, boolean isUrgent, int faultyRecords, int stuckKeys) {}
+    record Context(
+            boolean isOverload,
+            boolean hasHung,
+            boolean isUrgent,
+            int faultyRecords,
+            int stuckKeys) {}
 
     private final DeliveryPolicy policy;
     private long clock;
@@ -121,8 +137,8 @@ final class FailureModel {
     /** When the newest successful attempt was sent. */
     private long successTick;
 
-    /** When a record last succeeded after a retriable error, which is typical of a flaky server. */
-    private long recoveryTick;
+    /** The successes of records that had failed before, other than in an outage. */
+    private long recoveries;
 
     /**
      * Whether the last doubtful failure has turned out to be its record's fault, so that the next
@@ -156,9 +172,7 @@ final class FailureModel {
     void onSuccess(History record) {
         successes++;
         successTick = Math.max(successTick, record.sentTick);
-        if (record.mayBeAtFault() && !record.isDeclined()) {
-            recoveryTick = ++clock;
-        }
+        recoveries += record.faultKind == null ? 0 : 1;
         expectsFaultyRecords &= !record.mayBeAtFault();
         rejectionsLeft = MAX_REJECTIONS;
         isRunConfirmed = false;
@@ -176,7 +190,7 @@ final class FailureModel {
 
     Verdict onFailure(History record, Failure failure, Context context) {
         Kind kind = classify(failure.kind(), context);
-        boolean isFlaky = recoveryTick > record.failedTick;
+
         update(record, kind, failure);
         if (!policy.isAtLeastOnce() && failure.kind() != Kind.THROTTLED && kind != Kind.REFUSED) {
             return kind == Kind.REJECTED ? Verdict.FAULTY : Verdict.DROP;
@@ -185,9 +199,10 @@ final class FailureModel {
                 switch (kind) {
                     case REJECTED ->
                             record.isSuspect || (record.failures == 1 && rejectionsLeft-- > 0);
-                    case REFUSED -> record.isSuspect || (isRunConfirmed && rejectionsLeft-- > 0);
-                    case RETRIABLE, TIMED_OUT ->
-                            record.isSuspect && !isFlaky && strike(record, context);
+                    case REFUSED ->
+                            (isRunConfirmed && rejectionsLeft-- > 0)
+                                    || (record.isSuspect && strike(record, context));
+                    case RETRIABLE, TIMED_OUT -> record.isSuspect && strike(record, context);
                     case UNAVAILABLE, THROTTLED -> false;
                 };
         if (isFaulty) {
@@ -212,11 +227,12 @@ final class FailureModel {
     private void update(History record, Kind kind, Failure failure) {
         if (record.failures++ == 0) {
             record.successesAtFirstFailure = successes;
+            record.recoveriesAtFirstFailure = recoveries;
         }
         record.kind = kind;
         record.cause = failure.cause();
         record.requestedDelay = failure.delay();
-        record.failedTick = ++clock;
+
         record.backoffStep++;
         if (!record.mayBeAtFault()) {
             return;
@@ -236,15 +252,32 @@ final class FailureModel {
 
     /** Counts a failure against a suspect, and returns whether it was its last attempt. */
     private boolean strike(History record, Context context) {
-        boolean isHurried =
-                context.faultyRecords > 0 || (context.isUrgent && record.kind == Kind.TIMED_OUT);
-        record.strikes += isHurried ? MAX_STRIKES / 2 : 1;
+        record.isOutOfAttempts = ++record.strikes >= attemptsFor(record, context);
         // One success in the middle of an outage must not condemn the records of all keys.
         boolean isException =
                 record.followsSuccess
                         || successes - record.successesAtFirstFailure >= context.stuckKeys;
-        boolean hasOwnLimit = policy.retryLimit() > 0 && !context.isUrgent;
-        return record.strikes >= MAX_STRIKES && isException && !hasOwnLimit;
+        boolean hasOwnLimit = policy.retryLimit() > 0 && !context.isUrgent && !record.isDeclined();
+        return record.isOutOfAttempts && isException && !hasOwnLimit;
+    }
+
+    private int attemptsFor(History record, Context context) {
+        if (isFlaky(record)) {
+            return FLAKY_ATTEMPTS;
+        }
+        if (context.faultyRecords > 0 || context.hasHung) {
+            return COSTLY_ATTEMPTS;
+        }
+        return record.kind == Kind.REFUSED ? REFUSED_ATTEMPTS : ATTEMPTS;
+    }
+
+    /**
+     * Returns whether retries have often helped others since the record first failed, as under a
+     * quota.
+     */
+    private boolean isFlaky(History record) {
+        return recoveries - record.recoveriesAtFirstFailure
+                > FLAKY_SHARE * (successes - record.successesAtFirstFailure);
     }
 
     /**
@@ -255,7 +288,9 @@ final class FailureModel {
             return false;
         }
         return record.isSuspect
-                ? isUrgent && (record.strikes < MAX_STRIKES || hasNewEvidence(record))
+                ? !isFlaky(record)
+                        && (isUrgent || policy.retryLimit() == 0)
+                        && (record.isOutOfAttempts ? hasNewEvidence(record) : isUrgent)
                 : hasNewEvidence(record);
     }
 
@@ -280,7 +315,7 @@ final class FailureModel {
      */
     ProbeRounds.@Nullable Timing probeTiming(
             History record, long stuckNanos, boolean isQueueFilling) {
-        if (!record.mayBeAtFault() || (record.isSuspect && record.strikes < MAX_STRIKES)) {
+        if (!record.mayBeAtFault() || (record.isSuspect && !record.isOutOfAttempts)) {
             return null;
         }
         if (record.kind == Kind.REJECTED) {

@@ -29,6 +29,12 @@ final class KeyQueue<T> {
     /** The records in a row that were found to be at fault without having been rejected. */
     int faultyRecords;
 
+    /**
+     * The probes in a row that found the destination unavailable, although the oldest record had
+     * not.
+     */
+    int interruptedProbes;
+
     /** The record to send instead of the oldest one, if any. */
     @Nullable Delivery<T> nextProbe;
 

@@ -7,8 +7,8 @@ import java.util.SequencedSet;
 
 /**
  * Limits the rate and the concurrency of attempts. The concurrency is halved whenever an attempt
- * times out behind earlier ones, and grows again while answers come well within that timeout. Not
- * thread-safe.
+ * times out behind earlier ones, and grows again with each success, the faster the further it is
+ * from that timeout. Not thread-safe.
  */
 final class Pacer {
     /** Unused time up to this length is made up for, because threads wake late. */
@@ -16,6 +16,11 @@ final class Pacer {
 
     /** The concurrency that is halved first, if the configured one is higher. */
     private static final int MAX_OVERLOADED_CONCURRENCY = 64;
+
+    /** For how many times its own duration a slow success counts as recent. */
+    private static final int SLOWEST_LIFETIME = 20;
+
+    private static final double CAUTIOUS_GROWTH = 0.05;
 
     private final long intervalNanos;
     private final int maxConcurrency;
@@ -30,12 +35,19 @@ final class Pacer {
     private double concurrency;
     private long observedTimeoutNanos;
     private long nextSendNanos;
+    private long newestSuccessSentNanos;
+
+    /** The duration and end of the slowest recent success. */
+    private long slowestNanos;
+
+    private long slowestAtNanos;
 
     Pacer(DeliveryPolicy policy, long now) {
         this.intervalNanos = policy.maxRate() == 0 ? 0 : 1_000_000_000L / policy.maxRate();
         this.maxConcurrency = policy.maxConcurrency();
         this.concurrency = maxConcurrency;
         this.nextSendNanos = now;
+        this.newestSuccessSentNanos = now;
     }
 
     int inFlight() {
@@ -91,10 +103,22 @@ final class Pacer {
 
     void onSuccess(Delivery<?> delivery, long now) {
         long duration = now - delivery.sentNanos;
-        if (duration < observedTimeoutNanos / 2) {
-            double step = duration < observedTimeoutNanos / 4 ? 1 : 1 / concurrency;
-            concurrency = Math.min(maxConcurrency, concurrency + step);
+        if (delivery.sentNanos - newestSuccessSentNanos > 0) {
+            newestSuccessSentNanos = delivery.sentNanos;
         }
+        if (duration >= slowestNanos || now - slowestAtNanos > SLOWEST_LIFETIME * slowestNanos) {
+            slowestNanos = duration;
+            slowestAtNanos = now;
+        }
+        concurrency = Math.min(maxConcurrency, concurrency + growth(duration));
+    }
+
+    private double growth(long duration) {
+        // An answer that takes longer than the timeout shows that it was not a real one.
+        if (duration < observedTimeoutNanos / 4 || duration > 2 * observedTimeoutNanos) {
+            return 1;
+        }
+        return (duration < observedTimeoutNanos / 2 ? 1 : CAUTIOUS_GROWTH) / concurrency;
     }
 
     /**
@@ -106,6 +130,9 @@ final class Pacer {
         if (inFlight.getFirst() == delivery
                 && oldestSinceNanos - delivery.sentNanos <= duration / 10) {
             return false;
+        }
+        if (newestSuccessSentNanos - delivery.sentNanos > 0 && slowestNanos < duration / 10) {
+            return false; // later records pass it quickly, so it hangs instead of waiting in line
         }
         observedTimeoutNanos = duration;
         concurrency = Math.max(1, Math.min(concurrency, MAX_OVERLOADED_CONCURRENCY) / 2);

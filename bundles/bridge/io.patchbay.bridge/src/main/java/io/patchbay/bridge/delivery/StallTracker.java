@@ -2,6 +2,8 @@ package io.patchbay.bridge.delivery;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
 /** Derives what operators are told from the results in a window. Not thread-safe. */
@@ -9,15 +11,18 @@ final class StallTracker {
     /** Shorter stalls are ordinary retries. */
     private static final long THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** How long a refused topic is reported after its last record has become a dead letter. */
-    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** How long a topic is reported after its last record has become a dead letter. */
+    private static final long FAULT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private record Refusal(String topic, String cause, long nanos) {}
+    private static final int MAX_TOPICS = 16;
+
+    /** The dead letters of a topic since its last success. */
+    private record TopicFault(String cause, long count, boolean isRefused, long nanos) {}
 
     /** When the first key got stuck after the last success, if any did. */
     private @Nullable Long failingSinceNanos;
 
-    private @Nullable Refusal refusal;
+    private final SequencedMap<String, TopicFault> faults = new LinkedHashMap<>();
     private int discardedInRow;
     private String discardCause = "";
 
@@ -25,9 +30,7 @@ final class StallTracker {
         failingSinceNanos = null;
         discardedInRow = 0;
         discardCause = "";
-        if (refusal != null && refusal.topic.equals(topic)) {
-            refusal = null;
-        }
+        faults.remove(topic);
     }
 
     void onKeyStuck(long now) {
@@ -43,8 +46,14 @@ final class StallTracker {
         }
     }
 
-    void onRefused(String topic, String cause, long now) {
-        refusal = new Refusal(topic, cause, now);
+    void onFaulty(String topic, String cause, boolean isRefused, long now) {
+        TopicFault previous = faults.get(topic);
+        faults.putLast(
+                topic,
+                new TopicFault(cause, previous == null ? 1 : previous.count + 1, isRefused, now));
+        if (faults.size() > MAX_TOPICS) {
+            faults.pollFirstEntry();
+        }
     }
 
     /** Describes the stuck records, unless it is too early to report them. */
@@ -64,8 +73,11 @@ final class StallTracker {
         if (!discardCause.isEmpty()) {
             return new Stall(discardCause, false);
         }
-        return refusal != null && now - refusal.nanos < REFUSAL_NANOS
-                ? new Stall(refusal.cause + "; its records become dead letters", true)
-                : null;
+        return faults.values().stream()
+                .filter(fault -> now - fault.nanos < FAULT_NANOS)
+                .filter(fault -> fault.isRefused || fault.count > FailureModel.MAX_REJECTIONS)
+                .map(fault -> new Stall(fault.cause + "; its records become dead letters", true))
+                .findFirst()
+                .orElse(null);
     }
 }

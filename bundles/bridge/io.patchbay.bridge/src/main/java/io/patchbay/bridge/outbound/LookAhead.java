@@ -81,6 +81,7 @@ final class LookAhead {
     private boolean tryNext() throws IOException {
         Outbox.Entry entry = outbox.peek(position);
         if (entry == null) {
+            restart(); // the events may have failed in an outage
             window.endLookAhead();
             return false;
         }

@@ -332,6 +332,47 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
+    void regainsConcurrencyAfterBriefGatewayTimeouts() {
+        open(UNIQUE, 0);
+        failWith(Kind.TIMED_OUT, record -> true);
+        run(100, 1);
+        repair();
+        latency = record -> 300 * MILLI;
+        run(2000, 60);
+        assertThat(delivered).hasSize(published);
+    }
+
+    @Test
+    void deadLettersSeveralRecordsThatHang() {
+        open(97, 0);
+        latency = record -> record % 300 == 0 ? 2 * TIMEOUT : 20 * MILLI;
+        for (int second = 0; second < 1800; second++) {
+            run(10, 1);
+        }
+        assertThat(deadLetters).hasSizeGreaterThan(50).allMatch(record -> record % 300 == 0);
+        assertThat(delivered).hasSizeGreaterThan(17_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, UNIQUE})
+    void keepsRecordsThatAQuotaRefuses(int keyCount) {
+        open(keyCount, 0);
+        var used = new int[4000];
+        failWith(Kind.REFUSED, record -> used[(int) (now / MILLI / 1000)]++ >= 20);
+        run(2000, 3000);
+        assertThat(delivered).hasSize(published);
+    }
+
+    @Test
+    void reportsTopicWhoseRecordsAllBecomeDeadLetters() {
+        open(2, 0);
+        failWith(Kind.REJECTED, record -> record % 2 == 0);
+        run(100, 5);
+        assertThat(window.stall())
+                .isEqualTo(new Stall("topic t0: broken; its records become dead letters", true));
+    }
+
+    @Test
     void limitsRate() {
         open(UNIQUE, 100);
         run(5000, 10);
