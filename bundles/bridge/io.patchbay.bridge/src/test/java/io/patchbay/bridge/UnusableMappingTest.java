@@ -45,7 +45,8 @@ class UnusableMappingTest {
             """
             {`name`: `orders`, `bridge`: `erp`, `delivery`: `at_least_once`,
              `match`: {`realm`: `realm1`, `topic`: `com.example.orders`},
-             `action`: {`value`: `{{event.args |> head}}`, `headers`: {`a`: `b`}}}
+             `action`: {`value`: `{{event.args |> head}}`, `headers`: {`a`: `b`},
+                        `options`: {`encoding`: `string`}}}
             """;
 
     private enum Reason {
