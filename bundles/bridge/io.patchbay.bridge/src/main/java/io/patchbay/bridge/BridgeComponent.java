@@ -170,13 +170,13 @@ public final class BridgeComponent
 
     private void monitor() {
         bridges.reloadSecrets();
-        bridges.reportFailingLinks();
+        List<RunningMapping.Snapshot> snapshots = bridges.reportFailingLinks();
         replicator.tick();
         replicationCondition(); // ends the startup even if nobody asks for readiness
-        stateEvents.publishChanges(bridges, events);
-        for (RunningMapping mapping : bridges.mappings()) {
+        stateEvents.publishChanges(bridges, snapshots, events);
+        for (RunningMapping.Snapshot snapshot : snapshots) {
             errorLogger.update(
-                    mapping.spec().name(), mapping.currentOrRecentError(), System.nanoTime());
+                    snapshot.mapping().spec().name(), snapshot.recentError(), System.nanoTime());
         }
     }
 

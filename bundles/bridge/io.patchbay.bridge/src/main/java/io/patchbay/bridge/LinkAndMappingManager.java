@@ -605,18 +605,18 @@ final class LinkAndMappingManager implements AutoCloseable {
     /** Returns the statuses of the mappings that exist but could not be started, by name. */
     Map<String, Map<String, Object>> unstartedStatuses() {
         var statuses = new TreeMap<String, Map<String, Object>>();
-        startErrors.forEach((name, error) -> statuses.put(name, unstartedStatus(name, error)));
+        var linkNames = new HashMap<String, String>();
+        appliedMappings.forEach(spec -> linkNames.put(spec.name(), spec.link()));
+        startErrors.forEach(
+                (name, error) ->
+                        statuses.put(
+                                name,
+                                unstartedStatus(name, linkNames.getOrDefault(name, ""), error)));
         statuses.keySet().removeIf(mappings::containsKey);
         return statuses;
     }
 
-    private Map<String, Object> unstartedStatus(String name, String error) {
-        String link =
-                appliedMappings.stream()
-                        .filter(spec -> spec.name().equals(name))
-                        .map(MappingSpec::link)
-                        .findAny()
-                        .orElse("");
+    private Map<String, Object> unstartedStatus(String name, String link, String error) {
         return Map.of("name", name, "bridge", link, "state", "failing", "error", error);
     }
 
@@ -787,15 +787,23 @@ final class LinkAndMappingManager implements AutoCloseable {
                 .toList();
     }
 
-    /** Updates the node's problems. Must be called periodically, because connectors are polled. */
-    void reportFailingLinks() {
+    /**
+     * Updates the node's problems, and returns the states of the mappings. Must be called
+     * periodically, because connectors are polled.
+     */
+    List<RunningMapping.Snapshot> reportFailingLinks() {
         var errors = new HashMap<String, String>();
         links().forEach((name, link) -> errors.put(name, link.currentError()));
         errors.values().removeIf(String::isEmpty);
         problems.replaceAll(ProblemKind.BRIDGE_LINK_DOWN, errors);
         var blocked = new HashMap<>(formerQueueErrors);
         blocked.putAll(startErrors);
-        MappingProblems.report(mappings(), errors.keySet(), blocked, problems);
+        List<RunningMapping.Snapshot> snapshots =
+                mappings().stream()
+                        .map(it -> it.snapshot(errors.getOrDefault(it.spec().link(), "")))
+                        .toList();
+        MappingProblems.report(snapshots, errors.keySet(), blocked, problems);
+        return snapshots;
     }
 
     @Override

@@ -28,16 +28,17 @@ final class MappingProblems {
      * @param otherErrors the errors that the mappings do not know themselves, by mapping name
      */
     static void report(
-            Collection<RunningMapping> mappings,
+            Collection<RunningMapping.Snapshot> snapshots,
             Set<String> downLinks,
             Map<String, String> otherErrors,
             ProblemReporter problems) {
         var blocked = new HashMap<>(otherErrors);
         var degraded = new HashMap<String, String>();
         var paused = new HashMap<String, String>();
-        for (RunningMapping mapping : mappings) {
+        for (RunningMapping.Snapshot snapshot : snapshots) {
+            RunningMapping mapping = snapshot.mapping();
             String name = mapping.spec().name();
-            MappingHealth health = mapping.health();
+            MappingHealth health = snapshot.health();
             switch (health.state()) {
                 case STARTING, RUNNING -> {}
                 case PAUSED ->
@@ -56,7 +57,8 @@ final class MappingProblems {
         problems.replaceAll(ProblemKind.BRIDGE_MAPPING_BLOCKED, blocked);
         problems.replaceAll(ProblemKind.BRIDGE_MAPPING_DEGRADED, degraded);
         problems.replaceAll(ProblemKind.BRIDGE_MAPPING_PAUSED, paused);
-        reportDeadLetters(mappings, problems);
+        reportDeadLetters(
+                snapshots.stream().map(RunningMapping.Snapshot::mapping).toList(), problems);
     }
 
     private static void reportDeadLetters(

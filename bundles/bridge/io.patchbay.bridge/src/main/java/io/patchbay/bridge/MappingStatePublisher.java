@@ -30,13 +30,20 @@ final class MappingStatePublisher {
      *
      * @param events the event service, or {@code null} if it is unavailable
      */
-    void publishChanges(LinkAndMappingManager bridges, @Nullable ManagementEvents events) {
+    void publishChanges(
+            LinkAndMappingManager bridges,
+            List<RunningMapping.Snapshot> snapshots,
+            @Nullable ManagementEvents events) {
         if (events == null) {
             return;
         }
-        for (RunningMapping mapping : bridges.mappings()) {
-            MappingHealth health = mapping.health();
-            publishState(events, mapping.spec().name(), health.state().toString(), health.error());
+        for (RunningMapping.Snapshot snapshot : snapshots) {
+            MappingHealth health = snapshot.health();
+            publishState(
+                    events,
+                    snapshot.mapping().spec().name(),
+                    health.state().toString(),
+                    health.error());
         }
         Map<String, Map<String, Object>> unstarted = bridges.unstartedStatuses();
         unstarted.forEach(

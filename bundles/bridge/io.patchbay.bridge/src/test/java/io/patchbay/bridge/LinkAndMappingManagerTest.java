@@ -21,6 +21,7 @@ import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.mapping.MappingHealth;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
+import io.patchbay.bridge.outbound.OutboundMapping;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
@@ -64,7 +65,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -316,15 +316,18 @@ class LinkAndMappingManagerTest {
         sendResult = new CompletableFuture<>();
         realm.publish(TOPIC, 1).join();
         assertThat(awaitRecords(1)).containsOnly("1");
-        Thread mapping =
-                Thread.getAllStackTraces().keySet().stream()
-                        .filter(thread -> thread.getName().equals("bridge-orders"))
-                        .findFirst()
-                        .orElseThrow();
-        await(() -> String.valueOf(LockSupport.getBlocker(mapping)).contains("OutboxDispatcher"));
-
-        mapping.interrupt(); // as a forced link close does
-        sendResult.complete(SendResult.ACCEPTED);
+        await(
+                () ->
+                        Thread.getAllStackTraces().keySet().stream()
+                                .noneMatch(it -> it.getName().equals("bridge-orders")));
+        // Holds the task in a step, because it has no thread to interrupt between steps.
+        var field = OutboundMapping.class.getDeclaredField("outbox");
+        field.setAccessible(true);
+        synchronized (field.get(bridges.mapping("orders").orElseThrow())) {
+            sendResult.complete(SendResult.ACCEPTED);
+            await(() -> blockedThread("bridge-orders").isPresent());
+            blockedThread("bridge-orders").orElseThrow().interrupt(); // as a forced link close does
+        }
 
         assertThat(awaitRecords(1))
                 .as("redelivered because the checkpoint could not be written")
@@ -333,6 +336,12 @@ class LinkAndMappingManagerTest {
         assertThat(awaitRecords(1)).containsExactly("2");
         apply();
         assertThat(directory.resolve(DATA_ID)).doesNotExist();
+    }
+
+    private static Optional<Thread> blockedThread(String name) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(it -> it.getName().equals(name) && it.getState() == Thread.State.BLOCKED)
+                .findFirst();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
+import io.patchbay.bridge.mapping.Resources;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.SupervisedConnection;
 import io.patchbay.bridge.queue.DeadLetter;
@@ -23,6 +24,7 @@ import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -51,7 +53,8 @@ import java.util.stream.Stream;
 public sealed class InboundMapping extends RunningMapping permits SourceRelease {
     private static final Logger LOG = LoggerFactory.getLogger(InboundMapping.class);
     private static final int REPLAY_PAGE_SIZE = 1000;
-    private static final long CLOSE_POLL_NANOS = 100_000_000;
+    private static final long STARTUP_POLL_NANOS = 250_000_000;
+    private static final long CHECK_NANOS = 2_000_000_000;
 
     private final SourceHistory history;
     private final Runnable assignmentListener = this::onAssignmentChanged;
@@ -90,7 +93,7 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
         return isStopping;
     }
 
-    /** Stops accepting records from the current sources, which the mapping's thread then closes. */
+    /** Stops accepting records from the current sources, which the mapping's task then closes. */
     public void closePublishers() {
         activePublishers.forEach(InboundPublisher::close);
         hasRevokedShards = true;
@@ -100,14 +103,6 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     /** Waits until the closed publishers have stopped publishing. Does not wait for the broker. */
     public void awaitSettled() {
         activePublishers.forEach(InboundPublisher::awaitSettled);
-    }
-
-    @Override
-    protected void process() throws InterruptedException {
-        runConnectionLoop();
-        while (!isClosed()) {
-            link.awaitSignal(CLOSE_POLL_NANOS); // stopped ahead of the sinks
-        }
     }
 
     /**
@@ -129,13 +124,11 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     }
 
     @Override
-    protected void processConnection(SupervisedConnection connection) throws Exception {
+    protected Transfer openTransfer(SupervisedConnection connection, Resources resources)
+            throws Exception {
         var converter = new InboundConverter(spec(), conversionContext(connection));
-        try (RealmSessionTracker sessionTracker = newSessionTracker(converter)) {
-            while (canUseLink()) {
-                consume(connection, converter, sessionTracker);
-            }
-        }
+        return consume(
+                connection, converter, resources.add(newSessionTracker(converter)), resources);
     }
 
     final RealmSessionTracker newSessionTracker(InboundConverter converter) {
@@ -179,17 +172,18 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     }
 
     /** Consumes the assigned shards until the assignment changes or the link closes. */
-    private void consume(
+    private Transfer consume(
             SupervisedConnection connection,
             InboundConverter converter,
-            RealmSessionTracker tracker)
+            RealmSessionTracker tracker,
+            Resources resources)
             throws Exception {
         List<Integer> shards = assignedShards();
         hasRevokedShards = false;
         activeShards = shards;
         LinkSpec linkSpec = link.spec();
         if (linkSpec == null) {
-            return;
+            return () -> SerialTask.DONE;
         }
         // Shards can share their state, so the first must not count as a predecessor of the next.
         var previous = new HashMap<Integer, ConfigReader>();
@@ -203,49 +197,44 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
                                 .anyMatch(it -> mayBeOutdated() || mayBeReverted(it));
         if (mustWait.getAsBoolean()) {
             isWaitingForStartup = true;
-            try {
-                while (canUseLink() && mustWait.getAsBoolean()) {
-                    link.awaitSignal(CLOSE_POLL_NANOS);
-                }
-            } finally {
-                isWaitingForStartup = false;
-            }
-            return; // the assignment may have changed
+            resources.onClose(() -> isWaitingForStartup = false);
+            // Starts over afterwards, because the assignment may have changed.
+            return () -> mustWait.getAsBoolean() ? STARTUP_POLL_NANOS : SerialTask.DONE;
         }
         var publishers = new ArrayList<InboundPublisher>();
         var sources = new ArrayList<Source>();
         var requestHandlers = new ArrayList<RequestHandler>();
-        try {
-            for (Integer shard : shards) {
-                InboundPublisher publisher = newPublisher(converter, tracker);
-                publishers.add(publisher);
-                activePublishers = List.copyOf(publishers);
-                if (!canUseLink()) {
-                    return; // a concurrent closePublishers() may have missed this publisher
-                }
-                ConfigReader options = spec().sourceOptions();
-                Optional<RequestHandler> requests =
-                        newRequestHandler(publisher, converter, tracker);
-                requests.ifPresent(requestHandlers::add);
-                RecordHandler handler = requests.isPresent() ? requests.get() : publisher;
-                Source source =
-                        connection.openSource(this, shard, options, previous.get(shard), handler);
-                sources.add(source);
-                publisher.setSource(source);
-                history.recordOpened(linkSpec, spec(), shard);
-                LOG.debug("Mapping {}: consuming shard {}", spec().name(), shard);
-                spec().unknownKeys().check(options);
+        resources.onClose(() -> closeSources(publishers, requestHandlers, sources));
+        for (Integer shard : shards) {
+            InboundPublisher publisher = newPublisher(converter, tracker);
+            publishers.add(publisher);
+            activePublishers = List.copyOf(publishers);
+            if (!canUseLink()) {
+                // A concurrent closePublishers() may have missed this publisher.
+                return () -> SerialTask.DONE;
             }
-            activeSources = List.copyOf(sources);
-            lagAtFailure = 0;
-            onOpened();
-            while (canUseLink() && !hasRevokedShards && shards.equals(assignedShards())) {
-                link.awaitSignal(1_000_000_000);
-                requireAlive(sources, publishers);
-            }
-        } finally {
-            closeSources(publishers, requestHandlers, sources);
+            ConfigReader options = spec().sourceOptions();
+            Optional<RequestHandler> requests = newRequestHandler(publisher, converter, tracker);
+            requests.ifPresent(requestHandlers::add);
+            RecordHandler handler = requests.isPresent() ? requests.get() : publisher;
+            Source source =
+                    connection.openSource(this, shard, options, previous.get(shard), handler);
+            sources.add(source);
+            publisher.setSource(source);
+            history.recordOpened(linkSpec, spec(), shard);
+            LOG.debug("Mapping {}: consuming shard {}", spec().name(), shard);
+            spec().unknownKeys().check(options);
         }
+        activeSources = List.copyOf(sources);
+        lagAtFailure = 0;
+        onOpened();
+        return () -> {
+            if (hasRevokedShards || !shards.equals(assignedShards())) {
+                return SerialTask.DONE;
+            }
+            requireAlive(sources, publishers);
+            return SerialTask.jitter(CHECK_NANOS);
+        };
     }
 
     /**

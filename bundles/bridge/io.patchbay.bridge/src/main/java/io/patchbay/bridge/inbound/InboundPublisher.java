@@ -20,6 +20,7 @@ import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ValueReader;
@@ -48,7 +49,7 @@ import java.util.stream.Stream;
 
 /**
  * Publishes the records of a source to a realm as its {@link DeliveryWindow} hands them out.
- * Thread-safe. Conversion and disk writes run on a dedicated thread.
+ * Thread-safe. Conversion and disk writes run in a {@link SerialTask}.
  *
  * <p>Publications are pipelined in the order of arrival. When the router refuses one, it skips the
  * later ones with the same key, and all of them are retried in order. Calls are sequential per key.
@@ -75,7 +76,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** With this many requests in flight, the thread lingers to handle results in batches. */
+    /** With this many requests in flight, the task lingers to handle results in batches. */
     private static final int LINGER_THRESHOLD = 100;
 
     static final String TOO_DEEP = "the record is nested too deeply";
@@ -88,12 +89,11 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private final MappingStats stats;
     private final DeadLetterQueue deadLetters;
     private final BooleanSupplier isRoutingReady;
-    private final Thread thread =
-            Thread.ofPlatform().name("bridge-publisher").daemon().unstarted(this::run);
+    private final SerialTask task = new SerialTask("bridge-publisher", this::step);
     private final InboundBuffer buffer = new InboundBuffer();
     private final Queue<PendingRecord> arrivals = buffer.arrivals();
     private final Queue<Completion> completions = new ConcurrentLinkedQueue<>();
-    private volatile boolean isParked;
+
     private volatile boolean hasFailed;
     private volatile boolean hasEnded;
     private volatile long closedAtNanos;
@@ -102,7 +102,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private volatile boolean isAwaitingResults;
     private volatile int maxWaitingRecords;
 
-    // The remaining fields are confined to the thread.
+    // The remaining fields are confined to the task.
     private final DeliveryWindow<PendingRecord> window;
     private final List<PendingRecord> unstoredDeadLetters = new ArrayList<>();
     private final BufferAccount requestMemory =
@@ -151,7 +151,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         }
     }
 
-    /** Creates a publisher and starts its thread, which runs until the publisher is closed. */
+    /** Creates a publisher and starts its task, which runs until the publisher is closed. */
     InboundPublisher(
             InboundConverter converter,
             RealmSessionTracker sessionTracker,
@@ -168,7 +168,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         this.window =
                 new DeliveryWindow<>(
                         new WindowOwner(), policy, !converter.isCall(), stats, System::nanoTime);
-        thread.start();
+        task.start();
     }
 
     /** Sets the source to apply back-pressure to. It may already have delivered records. */
@@ -235,7 +235,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             return CompletableFuture.failedFuture(stopped());
         }
         stats.received.increment();
-        wake();
+        task.wake();
         return pending.done;
     }
 
@@ -244,40 +244,34 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         return buffer.isFull();
     }
 
-    private void wake() {
-        if (isParked) {
-            isParked = false;
-            LockSupport.unpark(thread);
-        }
-    }
-
-    private void run() {
+    private long step() {
         try {
-            while (!isFinished()) {
-                if (buffer.isClosed()) {
-                    window.stopRetries();
-                }
-                boolean isBusy = processCompletions() | sendBatch();
-                storeDeadLetters();
-                isAwaitingResults = window.inFlight() > 0;
-                if (Thread.interrupted()) {
-                    LOG.debug("Ignoring an interrupt, which would close the dead-letter files");
-                }
-                if (window.inFlight() >= LINGER_THRESHOLD && isBusy) {
-                    LockSupport.parkNanos(this, LINGER_NANOS);
-                } else if (!isBusy) {
-                    awaitWork();
-                }
+            if (!isFinished()) {
+                return publish();
             }
         } catch (RuntimeException | Error e) {
             LOG.error("The publisher of an inbound mapping failed; reopening the source", e);
             pauseCause = "the publisher failed: " + e;
             hasFailed = true;
-        } finally {
-            hasEnded = true;
-            close();
-            returnAll();
         }
+        hasEnded = true;
+        close();
+        returnAll();
+        return SerialTask.DONE;
+    }
+
+    /** Does the work that is due, and returns the nanoseconds until there is more. */
+    private long publish() {
+        if (buffer.isClosed()) {
+            window.stopRetries();
+        }
+        boolean isBusy = processCompletions() | sendBatch();
+        storeDeadLetters();
+        isAwaitingResults = window.inFlight() > 0;
+        if (isBusy && window.inFlight() >= LINGER_THRESHOLD) {
+            LockSupport.parkNanos(this, LINGER_NANOS);
+        }
+        return isBusy ? 0 : idleNanos();
     }
 
     /** Returns whether the publisher is closed and has no further result to wait for. */
@@ -296,7 +290,10 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                 && !(buffer.isClosed() && now - closedAtNanos >= DRAIN_NANOS);
     }
 
-    private void awaitWork() {
+    private long idleNanos() {
+        if (buffer.count() == 0 && !buffer.isClosed() && window.stall() == null) {
+            return SerialTask.UNTIL_WOKEN;
+        }
         long now = System.nanoTime();
         long nanos = buffer.isClosed() ? POLL_NANOS : IDLE_NANOS;
         if (canSend()) {
@@ -305,11 +302,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (!pauseCause.isEmpty()) {
             nanos = Math.min(nanos, Math.max(resumeAtNanos - now, LINGER_NANOS));
         }
-        isParked = true;
-        if (completions.isEmpty() && !(canTakeArrival() && canSend()) && !isFinished()) {
-            LockSupport.parkNanos(this, nanos);
-        }
-        isParked = false;
+        return (canTakeArrival() && canSend()) || isFinished() ? 0 : nanos;
     }
 
     private boolean canTakeArrival() {
@@ -443,7 +436,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         return result.whenComplete((ignored, failure) -> onResult(delivery, failure));
     }
 
-    /** Hands a result to the thread. Runs before the session routes the next publication. */
+    /** Hands a result to the task. Runs before the session routes the next publication. */
     private void onResult(Delivery<PendingRecord> delivery, @Nullable Throwable failure) {
         Throwable cause = failure == null ? null : ErrorMessages.unwrap(failure);
         if (cause instanceof WampException error
@@ -454,7 +447,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             delivery.haltKey();
         }
         completions.add(new Completion(delivery, cause));
-        wake();
+        task.wake();
     }
 
     private boolean processCompletions() {
@@ -573,9 +566,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         return buffer.bytes();
     }
 
-    /**
-     * Returns whether the thread has ended unexpectedly, so that the publisher must be replaced.
-     */
+    /** Returns whether the task has ended unexpectedly, so that the publisher must be replaced. */
     boolean hasFailed() {
         return hasFailed;
     }
@@ -599,7 +590,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (!buffer.isClosed()) {
             closedAtNanos = System.nanoTime();
             buffer.close();
-            LockSupport.unpark(thread);
+            task.wake();
         }
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A consumed record that has no result yet. Confined to the publisher's thread once queued. */
+/** A consumed record that has no result yet. Confined to the publisher's task once queued. */
 final class PendingRecord {
     final BridgeRecord record;
     final long memoryBytes;

@@ -4,11 +4,12 @@ import io.patchbay.api.bridge.Source;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
-import io.patchbay.bridge.mapping.RealmSessionTracker;
+import io.patchbay.bridge.mapping.Resources;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.SupervisedConnection;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.SerialTask;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs one shard of a former mapping until it has published the records that the broker holds for
@@ -76,39 +78,37 @@ public final class SourceRelease extends InboundMapping {
     }
 
     @Override
-    protected void processConnection(SupervisedConnection connection) throws Exception {
+    protected Transfer openTransfer(SupervisedConnection connection, Resources resources)
+            throws Exception {
         if (usageCheck.call()) {
             isInUse = true;
             isDone = true;
-        } else if (drain(connection)) {
-            connection.release(this, shard, spec().sourceOptions());
-            isDone = true;
         }
-    }
-
-    /** Returns whether the broker has no further records, or false if the link must be released. */
-    private boolean drain(SupervisedConnection connection) throws Exception {
         if (!canUseLink()) {
-            return false;
+            return () -> SerialTask.DONE;
         }
+        var isDrained = new AtomicBoolean();
+        // Runs last, when the source has acknowledged its records and is closed.
+        resources.onClose(
+                () -> {
+                    if (isDrained.get()) {
+                        connection.release(this, shard, spec().sourceOptions());
+                        isDone = true;
+                    }
+                });
         var converter = new InboundConverter(spec(), conversionContext(connection));
-        try (RealmSessionTracker tracker = newSessionTracker(converter)) {
-            InboundPublisher publisher = newPublisher(converter, tracker);
-            activePublishers = List.of(publisher);
-            Optional<Source> source = Optional.empty();
-            try {
-                source = connection.drain(this, shard, spec().sourceOptions(), publisher);
-                activeSources = source.stream().toList();
-                source.ifPresent(publisher::setSource);
-                onOpened();
-                while (canUseLink() && !source.map(Source::isDrained).orElse(true)) {
-                    link.awaitSignal(POLL_NANOS);
-                    requireAlive(activeSources, activePublishers);
-                }
-                return canUseLink();
-            } finally {
-                closeSources(List.of(publisher), List.of(), source.stream().toList());
-            }
-        }
+        InboundPublisher publisher =
+                newPublisher(converter, resources.add(newSessionTracker(converter)));
+        activePublishers = List.of(publisher);
+        resources.onClose(() -> closeSources(List.of(publisher), List.of(), activeSources));
+        Optional<Source> source = connection.drain(this, shard, spec().sourceOptions(), publisher);
+        activeSources = source.stream().toList();
+        source.ifPresent(publisher::setSource);
+        onOpened();
+        return () -> {
+            requireAlive(activeSources, activePublishers);
+            isDrained.set(source.map(Source::isDrained).orElse(true) && canUseLink());
+            return isDrained.get() ? SerialTask.DONE : POLL_NANOS;
+        };
     }
 }

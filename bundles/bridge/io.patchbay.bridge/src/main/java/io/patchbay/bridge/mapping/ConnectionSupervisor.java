@@ -9,6 +9,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.SecretFilter;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.spi.deploy.UpdateCheck.Failure;
 import io.patchbay.support.concurrent.Backoff;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,8 +48,10 @@ public final class ConnectionSupervisor implements AutoCloseable {
     private final Supplier<Duration> timeout;
     private final Thread thread;
 
-    /** The threads that use the connection, each with a callback that requests its release. */
-    private final Map<Thread, Runnable> leases = new HashMap<>();
+    /** The tasks that use the connection. */
+    private final Set<SerialTask> leases = new HashSet<>();
+
+    private final Set<Runnable> listeners = new HashSet<>();
 
     private @Nullable LinkSpec spec;
     private @Nullable BridgeConnector connector;
@@ -234,6 +237,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
             connection = current;
             currentError = "";
             notifyAll();
+            listeners.forEach(Runnable::run);
             awaitVersionChange(expectedVersion);
         }
         closeConnection(current);
@@ -304,9 +308,9 @@ public final class ConnectionSupervisor implements AutoCloseable {
 
     private void closeConnection(BrokerConnection current) {
         synchronized (this) {
-            leases.values().forEach(Runnable::run);
+            listeners.forEach(Runnable::run);
             awaitLeasesReleased();
-            leases.keySet().forEach(Thread::interrupt);
+            leases.forEach(SerialTask::interrupt);
             awaitLeasesReleased();
         }
         current.close();
@@ -333,27 +337,26 @@ public final class ConnectionSupervisor implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits for the connection and leases it to the calling thread, which must release it.
-     *
-     * @param onRevoke called on any thread when the lease must be released
-     * @return the connection, or {@code null} if the wait was cancelled
-     */
-    synchronized @Nullable SupervisedConnection acquire(
-            Runnable onRevoke, BooleanSupplier isCancelled) throws InterruptedException {
-        while (!isCancelled.getAsBoolean()) {
-            SupervisedConnection current = connection;
-            if (current != null && isOpen()) {
-                leases.put(Thread.currentThread(), onRevoke);
-                return current;
-            }
-            wait(1000);
-        }
-        return null;
+    /** Adds a listener for when the connection opens or must be released. It must not block. */
+    synchronized void addListener(Runnable listener) {
+        listeners.add(listener);
     }
 
-    synchronized void release() {
-        leases.remove(Thread.currentThread());
+    synchronized void removeListener(Runnable listener) {
+        listeners.remove(listener);
+    }
+
+    /** Leases the connection to a task, which must release it. Returns null if it is not open. */
+    synchronized @Nullable SupervisedConnection tryAcquire(SerialTask user) {
+        if (!isOpen()) {
+            return null;
+        }
+        leases.add(user);
+        return connection;
+    }
+
+    synchronized void release(SerialTask user) {
+        leases.remove(user);
         notifyAll();
     }
 
@@ -432,17 +435,9 @@ public final class ConnectionSupervisor implements AutoCloseable {
         return isOpen() && currentError().isEmpty();
     }
 
-    /** Waits until the timeout elapses, the link changes or {@link #signal} is called. */
-    @SuppressWarnings("WaitNotInLoop") // callers recheck their condition
-    public synchronized void awaitSignal(long nanos) throws InterruptedException {
-        wait(TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
-    }
-
-    /**
-     * Waits until the delay has elapsed, the link changes or the condition is true after a {@link
-     * #signal}. Unlike {@link #awaitSignal}, it ignores the signals for other threads.
-     */
-    synchronized void backOff(long nanos, BooleanSupplier isCancelled) throws InterruptedException {
+    /** Waits until the delay has elapsed, the link changes or the condition is true. */
+    private synchronized void backOff(long nanos, BooleanSupplier isCancelled)
+            throws InterruptedException {
         long deadline = System.nanoTime() + nanos;
         int initialVersion = version;
         long remaining = nanos;
@@ -450,11 +445,6 @@ public final class ConnectionSupervisor implements AutoCloseable {
             TimeUnit.NANOSECONDS.timedWait(this, remaining);
             remaining = deadline - System.nanoTime();
         }
-    }
-
-    /** Wakes all threads that wait on this supervisor. */
-    synchronized void signal() {
-        notifyAll();
     }
 
     /** Returns the connection without leasing it, or {@code null} if it is not open. */

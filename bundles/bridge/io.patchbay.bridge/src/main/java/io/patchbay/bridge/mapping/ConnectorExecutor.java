@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.SecretFilter;
-import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.InvalidOptionException;
@@ -15,12 +15,12 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 /**
  * Runs calls to a connector sequentially on a separate thread, so that the caller can abandon one
  * that hangs. Until an abandoned call returns, further calls fail immediately, which bounds the
- * number of stuck threads. The thread ends when it is idle. Thread-safe.
+ * number of stuck threads. It holds no thread between calls. Thread-safe.
  */
 public final class ConnectorExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorExecutor.class);
@@ -43,7 +43,8 @@ public final class ConnectorExecutor {
     final Duration grace;
 
     private final String name;
-    private final ThreadPoolExecutor executor;
+    private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
+    private final SerialTask runner;
     private volatile @Nullable Call running;
     private volatile SecretFilter secrets = SecretFilter.NONE;
 
@@ -55,14 +56,15 @@ public final class ConnectorExecutor {
         this.connector = connector;
         this.timeout = timeout;
         this.grace = timeout.compareTo(MAX_GRACE) < 0 ? timeout : MAX_GRACE;
-        this.executor =
-                new ThreadPoolExecutor(
-                        0,
-                        1,
-                        2,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        DedicatedEventLoop.daemonThreads("bridge-connector-" + name));
+        this.runner = new SerialTask("bridge-connector-" + name, this::runNext);
+    }
+
+    private long runNext() {
+        Runnable call = calls.poll();
+        if (call != null) {
+            call.run();
+        }
+        return calls.isEmpty() ? SerialTask.UNTIL_WOKEN : 0;
     }
 
     /** Sets the secrets to remove from the failures of later calls. */
@@ -150,16 +152,13 @@ public final class ConnectorExecutor {
 
     /** Interrupts the running call, if there is one. */
     public void interrupt() {
-        Call call = running;
-        if (call != null) {
-            call.thread.interrupt();
-        }
+        runner.interrupt();
     }
 
     /** Queues a call. If the result is cancelled, a resource that the call returns is closed. */
     <T> CompletableFuture<T> submit(String method, Callable<T> task) {
         var result = new CompletableFuture<T>();
-        executor.execute(
+        calls.add(
                 () -> {
                     running = new Call(method, Thread.currentThread(), System.nanoTime(), result);
                     try {
@@ -174,6 +173,7 @@ public final class ConnectorExecutor {
                         running = null;
                     }
                 });
+        runner.start();
         return result;
     }
 

@@ -6,6 +6,7 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeLimitException;
@@ -21,13 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Moves the dead letters of a mapping to a broker topic, on a dedicated thread. A dead letter stays
+ * Moves the dead letters of a mapping to a broker topic, as a task of its own. A dead letter stays
  * in the local queue until the broker has accepted it, and for good if the broker rejects it.
  */
 final class DeadLetterForwarder implements AutoCloseable {
@@ -40,25 +40,25 @@ final class DeadLetterForwarder implements AutoCloseable {
     private final RunningMapping mapping;
     private final SupervisedConnection connection;
     private final String topic;
-    private final Thread thread;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final SerialTask task;
+    private final Runnable listener;
+    private volatile boolean isClosed;
     private volatile String currentError = "";
 
     /** The ID up to which dead letters have been moved or rejected. */
     private long position = -1;
 
     private int failures;
+    private long retryAtNanos = System.nanoTime();
+    private @Nullable SupervisedSink openSink;
 
     private DeadLetterForwarder(
             RunningMapping mapping, SupervisedConnection connection, String topic) {
         this.mapping = mapping;
         this.connection = connection;
         this.topic = topic;
-        this.thread =
-                Thread.ofPlatform()
-                        .name("bridge-dead-letters-" + mapping.spec().name())
-                        .daemon()
-                        .unstarted(this::run);
+        this.task = new SerialTask("bridge-dead-letters-" + mapping.spec().name(), this::step);
+        this.listener = task::wake;
     }
 
     /** Starts a forwarder, or returns {@code null} if the mapping has no dead-letter topic. */
@@ -69,7 +69,8 @@ final class DeadLetterForwarder implements AutoCloseable {
             return null;
         }
         var forwarder = new DeadLetterForwarder(mapping, connection, topic.get());
-        forwarder.thread.start();
+        mapping.deadLetters.addListener(forwarder.listener);
+        forwarder.task.start();
         return forwarder;
     }
 
@@ -78,48 +79,53 @@ final class DeadLetterForwarder implements AutoCloseable {
         return currentError;
     }
 
-    private void run() {
-        long delayMillis = 0;
-        try {
-            while (!closed.await(delayMillis, TimeUnit.MILLISECONDS)) {
-                delayMillis = forwardAll();
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Mapping {}: dead-letter forwarder interrupted", mapping.spec().name(), e);
+    private long step() {
+        if (isClosed) {
+            closeSink();
+            return SerialTask.DONE;
+        }
+        long backoffNanos = retryAtNanos - System.nanoTime();
+        return backoffNanos > 0 ? backoffNanos : forward();
+    }
+
+    private void closeSink() {
+        if (openSink != null) {
+            openSink.close();
+            openSink = null;
         }
     }
 
-    /**
-     * Forwards dead letters until closed or a failure. Returns the delay before the next attempt.
-     */
-    private long forwardAll() {
+    /** Forwards one batch, and returns the delay before the next. */
+    private long forward() {
         try {
-            if (mapping.deadLetters.list(position, 1).isEmpty()) {
-                return POLL_MILLIS;
+            if (!mapping.deadLetters.hasEntryAfter(position)) {
+                currentError = "";
+                return SerialTask.UNTIL_WOKEN;
             }
-            String name = mapping.sinkName() + "-dead-letters";
-            try (SupervisedSink sink =
-                    connection.openSink(mapping, "dead-letters", name, ConfigReader.of(Map.of()))) {
-
-                int batchSize = sink.supportsPipelining() ? BATCH_SIZE : 1;
-                while (!closed.await(
-                        forwardBatch(sink, batchSize) ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                    failures = 0;
-                    currentError = "";
-                }
+            if (openSink == null) {
+                String name = mapping.sinkName() + "-dead-letters";
+                openSink =
+                        connection.openSink(
+                                mapping, "dead-letters", name, ConfigReader.of(Map.of()));
             }
-            return 0;
+            boolean hasForwarded =
+                    forwardBatch(openSink, openSink.supportsPipelining() ? BATCH_SIZE : 1);
+            failures = 0;
+            currentError = "";
+            return hasForwarded ? 0 : TimeUnit.SECONDS.toNanos(1);
         } catch (Exception | LinkageError e) {
+            closeSink();
             String error =
                     "failed to move dead letters to topic "
                             + topic
                             + ": "
                             + ErrorMessages.describe(e);
-            if (!error.equals(currentError) && closed.getCount() > 0) {
+            if (!error.equals(currentError) && !isClosed) {
                 LOG.warn("Mapping {}: {}; retrying", mapping.spec().name(), error);
             }
             currentError = error;
-            return TimeUnit.NANOSECONDS.toMillis(Backoff.RECONNECT.jitteredDelayNanos(++failures));
+            retryAtNanos = System.nanoTime() + Backoff.RECONNECT.jitteredDelayNanos(++failures);
+            return 0;
         }
     }
 
@@ -151,6 +157,8 @@ final class DeadLetterForwarder implements AutoCloseable {
         } finally {
             mapping.deadLetters.remove(moved);
         }
+        sink.checkResults(); // lets the sink forget the results
+
         return true;
     }
 
@@ -161,7 +169,7 @@ final class DeadLetterForwarder implements AutoCloseable {
                 return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 sink.checkResults();
-                if (closed.getCount() == 0) {
+                if (isClosed) {
                     return SendResult.retry("the mapping has stopped");
                 }
             }
@@ -207,12 +215,14 @@ final class DeadLetterForwarder implements AutoCloseable {
                         Dict.EMPTY));
     }
 
-    /** Stops the thread without an interrupt, which would close the dead-letter files. */
+    /** Stops the task without an interrupt, which would close the dead-letter files. */
     @Override
     public void close() {
-        closed.countDown();
+        isClosed = true;
+        mapping.deadLetters.removeListener(listener);
+        task.wake();
         try {
-            thread.join(STOP_TIMEOUT_MILLIS);
+            task.join(STOP_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

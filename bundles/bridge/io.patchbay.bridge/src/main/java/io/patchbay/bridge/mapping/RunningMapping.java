@@ -13,6 +13,7 @@ import io.patchbay.bridge.queue.SerializerUnavailableException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
@@ -33,8 +34,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A running mapping. It has a dedicated thread, which may wait for the connector, and restarts its
- * processing after a failure.
+ * A running mapping. It runs as a {@link SerialTask}, which may wait for the connector or the disk,
+ * and restarts its processing after a failure.
  */
 public abstract class RunningMapping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMapping.class);
@@ -43,6 +44,8 @@ public abstract class RunningMapping implements AutoCloseable {
 
     /** A failure after this much processing starts again with the shortest backoff. */
     private static final long STABLE_NANOS = 60_000_000_000L;
+
+    private static final long READY_POLL_NANOS = 100_000_000;
 
     public final BridgeContext context;
     public final ConnectionSupervisor link;
@@ -55,7 +58,8 @@ public abstract class RunningMapping implements AutoCloseable {
 
     private final boolean ownsDeadLetters;
     private final HealthMonitor healthMonitor;
-    private final Thread thread;
+    private final SerialTask task;
+    private final Runnable linkListener = this::wake;
     private final ConverterRegistry.Scope converters;
     private volatile MappingSpec spec;
     private volatile boolean isClosed;
@@ -67,13 +71,30 @@ public abstract class RunningMapping implements AutoCloseable {
     private volatile String currentError = "";
     private volatile QueueReplicator.@Nullable ReplicationHandle deadLetterReplication;
 
+    // The remaining fields are confined to the task.
+    private final Resources queueResources = new Resources();
+    private final Resources transferResources = new Resources();
+    private boolean isQueueOpen;
+    private @Nullable Transfer transfer;
+    private long transferStartNanos;
+    private int attempts;
+    private long backoffStartNanos;
+    private long backoffNanos;
+
+    /** The use of a connection by a mapping. */
+    @FunctionalInterface
+    protected interface Transfer {
+        /** Does the work that is due, and returns the result of a step of a {@link SerialTask}. */
+        long poll() throws Exception;
+    }
+
     /**
      * Creates a mapping without starting it.
      *
      * @param stats the statistics, which are preserved across mapping updates
      * @param shared the dead-letter queue of another mapping that outlives this one, if any
      */
-    @SuppressWarnings("this-escape") // the thread is started after construction
+    @SuppressWarnings("this-escape") // the task is started after construction
     protected RunningMapping(
             MappingSpec spec,
             ConnectionSupervisor link,
@@ -97,15 +118,15 @@ public abstract class RunningMapping implements AutoCloseable {
                                 directory().resolve("dead-letters"),
                                 spec.dataOwner(DataOwner.Kind.DEAD_LETTERS),
                                 spec.deadLetters().bytesMax());
-        this.thread =
-                Thread.ofPlatform().name("bridge-" + spec.name()).daemon().unstarted(this::run);
+        this.task = new SerialTask("bridge-" + spec.name(), this::step);
     }
 
     public final void start() {
         if (ownsDeadLetters && runsOnEveryNode()) {
             deadLetterReplication = context.replicator().replicate(dataId, deadLetters);
         }
-        thread.start();
+        link.addListener(linkListener);
+        task.start();
     }
 
     /** Returns whether other nodes can hold copies, for which a new node must then wait. */
@@ -131,81 +152,136 @@ public abstract class RunningMapping implements AutoCloseable {
         return isClosed;
     }
 
-    private void run() {
-        int attempts = 0;
-        while (!isClosed) {
-            try {
-                isWoken = false;
-                process();
-                attempts = 0;
-            } catch (InterruptedException e) {
-                LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
-            } catch (IOException | RuntimeException | Error e) {
-                recordFailure(ErrorMessages.describe(e), e);
-                attempts++;
-                backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
+    private long step() {
+        if (transfer != null) {
+            return poll(transfer);
+        }
+        if (shouldStop()) {
+            if (isQueueOpen) {
+                closeQueue(null);
+                return 0;
             }
+            return isClosed ? SerialTask.DONE : SerialTask.UNTIL_WOKEN;
+        }
+        long elapsed = System.nanoTime() - backoffStartNanos;
+        if (backoffNanos > 0 && elapsed < backoffNanos && !isWoken) {
+            return backoffNanos == SerialTask.UNTIL_WOKEN ? backoffNanos : backoffNanos - elapsed;
+        }
+        backoffNanos = 0;
+        isWoken = false;
+        if (isQueueOpen) {
+            return startTransfer();
+        }
+        try {
+            openQueue(queueResources);
+            isQueueOpen = true;
+        } catch (Exception | Error e) {
+            closeQueue(e);
+        }
+        return 0;
+    }
+
+    private void closeQueue(@Nullable Throwable cause) {
+        isQueueOpen = false;
+        backoffNanos = 0;
+        Throwable failure = queueResources.closeAll(cause);
+        if (failure != null) {
+            recordFailure(ErrorMessages.describe(failure), failure);
+            backOff(Backoff.RECONNECT.jitteredDelayNanos(++attempts));
         }
     }
 
-    /** Runs the mapping until it is closed or fails. */
-    protected abstract void process() throws IOException, InterruptedException;
+    private long startTransfer() {
+        if (canUseLink() && !isReadyToTransfer()) {
+            return READY_POLL_NANOS;
+        }
+        SupervisedConnection connection = canUseLink() ? link.tryAcquire(task) : null;
+        if (connection == null) {
+            return SerialTask.UNTIL_WOKEN;
+        }
+        transferStartNanos = System.nanoTime();
 
-    /** Transfers records over the connection while {@link #canUseLink} is true. */
-    protected abstract void processConnection(SupervisedConnection connection) throws Exception;
+        try {
+            DeadLetterForwarder forwarder = DeadLetterForwarder.start(this, connection);
+            if (forwarder != null) {
+                activeForwarder = transferResources.add(forwarder);
+            }
+            transfer = openTransfer(connection, transferResources);
+        } catch (Exception | Error e) {
+            endTransfer(e);
+        }
+        return 0;
+    }
+
+    private long poll(Transfer current) {
+        Throwable failure = null;
+        try {
+            long delayNanos = canUseLink() ? current.poll() : SerialTask.DONE;
+            if (delayNanos != SerialTask.DONE) {
+                return delayNanos;
+            }
+        } catch (Exception | Error e) {
+            failure = e;
+        }
+        endTransfer(failure);
+        return 0;
+    }
+
+    private void endTransfer(@Nullable Throwable cause) {
+        transfer = null;
+        try {
+            onTransferEnded(transferResources.closeAll(cause));
+        } finally {
+            activeForwarder = null;
+            converters.close();
+            link.release(task);
+        }
+    }
+
+    private void onTransferEnded(@Nullable Throwable e) {
+        if (e == null || e instanceof InterruptedException) {
+            attempts = 0;
+        } else if (e instanceof InvalidExpressionException
+                || e instanceof ConfigException
+                || e instanceof UnsupportedOperationException) {
+            recordFailure(String.valueOf(e.getMessage()), e);
+            backOff(SerialTask.UNTIL_WOKEN);
+        } else {
+            recordFailure(ErrorMessages.describe(e), e);
+            // Nothing signals the arrival of a serializer, so that delay must not grow.
+            boolean wasStable = System.nanoTime() - transferStartNanos > STABLE_NANOS;
+            attempts = isSerializerUnavailable(e) || wasStable ? 1 : attempts + 1;
+            backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
+        }
+    }
+
+    private void backOff(long nanos) {
+        backoffStartNanos = System.nanoTime();
+        backoffNanos = nanos;
+    }
+
+    /** Opens what the mapping needs regardless of its link, until {@link #shouldStop} is true. */
+    protected void openQueue(Resources resources) throws IOException, InterruptedException {}
+
+    /** Returns whether {@link #openTransfer} may be called. */
+    protected boolean isReadyToTransfer() {
+        return true;
+    }
 
     /**
-     * Leases and uses the connection whenever it is open and the mapping is not paused, until the
-     * mapping must stop.
+     * Opens the sink or sources. The resources are closed when the transfer is done or fails, or
+     * {@link #canUseLink} is false.
      */
-    protected final void runConnectionLoop() throws InterruptedException {
-        int attempts = 0;
-        while (!shouldStop()) {
-            isWoken = false;
-            if (!spec.isActive()) {
-                link.awaitSignal(1_000_000_000);
-                continue;
-            }
-            SupervisedConnection connection =
-                    link.acquire(this::wake, () -> shouldStop() || !spec.isActive());
-            if (connection == null) {
-                continue;
-            }
-            long startNanos = System.nanoTime();
-            try (var forwarder = DeadLetterForwarder.start(this, connection)) {
-                activeForwarder = forwarder;
-                processConnection(connection);
-                attempts = 0;
-            } catch (InvalidExpressionException
-                    | ConfigException
-                    | UnsupportedOperationException e) {
-                recordFailure(String.valueOf(e.getMessage()), e);
-                awaitLinkChange();
-            } catch (InterruptedException e) {
-                throw e;
-            } catch (Exception | Error e) {
-                recordFailure(ErrorMessages.describe(e), e);
-                // Nothing signals the arrival of a serializer, so that delay must not grow.
-                boolean wasStable = System.nanoTime() - startNanos > STABLE_NANOS;
-                attempts = isSerializerUnavailable(e) || wasStable ? 1 : attempts + 1;
-                if (canUseLink()) {
-                    backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
-                }
-            } finally {
-                activeForwarder = null;
-                converters.close();
-                link.release();
-            }
-        }
-    }
+    protected abstract Transfer openTransfer(SupervisedConnection connection, Resources resources)
+            throws Exception;
 
-    /** Stops the input. Called before the mapping thread is stopped. */
+    /** Stops the input. Called before the mapping's task is stopped. */
     public void beforeStop() {}
 
-    /** Releases resources. Called after waiting for the mapping thread to stop. */
+    /** Releases resources. Called after waiting for the mapping's task to stop. */
     protected void afterStop() {}
 
-    /** Returns whether {@link #process()} should return. */
+    /** Returns whether the transfer must end and the queue must be closed. */
     protected boolean shouldStop() {
         return isClosed;
     }
@@ -226,20 +302,6 @@ public abstract class RunningMapping implements AutoCloseable {
     protected final void onOpened() {
         currentError = "";
         updateCheck.onOpened();
-    }
-
-    private void awaitLinkChange() throws InterruptedException {
-        while (canUseLink()) {
-            link.awaitSignal(1_000_000_000);
-        }
-    }
-
-    private void backOff(long nanos) {
-        try {
-            link.backOff(nanos, () -> isWoken || isClosed);
-        } catch (InterruptedException e) {
-            LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
-        }
     }
 
     private static boolean isSerializerUnavailable(Throwable e) {
@@ -275,21 +337,30 @@ public abstract class RunningMapping implements AutoCloseable {
         wake();
     }
 
-    /** Wakes the mapping thread after a state change. */
+    /** Wakes the mapping's task after a state change. */
     protected void wake() {
         isWoken = true;
-        link.signal();
+        task.wake();
+    }
+
+    /** Makes the task check for work, without ending a backoff. */
+    protected final void signal() {
+        task.wake();
     }
 
     /** Returns why nothing is delivered, or an empty string if data flows. */
     public final String currentError() {
+        return currentError(link.currentError());
+    }
+
+    private String currentError(String linkError) {
         if (!spec.loadError().isEmpty()) {
             return spec.loadError();
         }
         if (!currentError.isEmpty()) {
             return currentError;
         }
-        String linkError = link.currentError();
+
         if (!linkError.isEmpty()) {
             return "link " + spec.link() + ": " + linkError;
         }
@@ -336,7 +407,10 @@ public abstract class RunningMapping implements AutoCloseable {
 
     /** Returns the current error, else the last error of the past minute, else an empty string. */
     public final String currentOrRecentError() {
-        String ongoing = currentError();
+        return orRecentError(currentError());
+    }
+
+    private String orRecentError(String ongoing) {
         MappingStats.ErrorInfo last = stats.lastError();
         return ongoing.isEmpty() && last != null && ageMillis(last.time()) < RECENT_ERROR_MILLIS
                 ? last.cause()
@@ -345,11 +419,24 @@ public abstract class RunningMapping implements AutoCloseable {
 
     /** Returns the state. Must be called periodically, to notice a lack of progress. */
     public final MappingHealth health() {
+        return health(currentError());
+    }
+
+    /** The results of {@link #health()} and {@link #currentOrRecentError} at one time. */
+    public record Snapshot(RunningMapping mapping, MappingHealth health, String recentError) {}
+
+    /** Takes the error of the link from the caller, because each query costs a thread switch. */
+    public final Snapshot snapshot(String linkError) {
+        String error = currentError(linkError);
+        return new Snapshot(this, health(error), orRecentError(error));
+    }
+
+    private MappingHealth health(String error) {
         MappingHealth health =
                 healthMonitor.update(
                         new HealthMonitor.Sample(
                                 spec.isPaused(),
-                                currentError(),
+                                error,
                                 partialError(),
                                 hasBacklog(),
                                 stats.delivered.sum()
@@ -488,18 +575,16 @@ public abstract class RunningMapping implements AutoCloseable {
         close(STOP_TIMEOUT_MILLIS);
     }
 
-    /**
-     * Stops the mapping, waiting for its thread for the timeout before and after interrupting it.
-     */
+    /** Stops the mapping, waiting for its task for the timeout before and after interrupting it. */
     public final void close(long timeoutMillis) {
         beforeStop();
         isClosed = true;
+        link.removeListener(linkListener);
         wake();
         try {
-            thread.join(timeoutMillis);
-            if (thread.isAlive()) {
-                thread.interrupt();
-                thread.join(timeoutMillis);
+            if (!task.join(timeoutMillis)) {
+                task.interrupt();
+                task.join(timeoutMillis);
             }
             afterStop();
             Optional.ofNullable(deadLetterReplication)

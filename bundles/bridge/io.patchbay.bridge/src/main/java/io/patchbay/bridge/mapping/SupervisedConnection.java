@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 
@@ -38,7 +40,8 @@ public final class SupervisedConnection implements BrokerConnection {
     private final boolean hasUrlTopics;
 
     /** Retries reuse an executor, so that they do not each leave a stuck thread behind. */
-    private final Map<String, ConnectorExecutor> executors = new ConcurrentHashMap<>();
+    private final ConcurrentNavigableMap<String, ConnectorExecutor> executors =
+            new ConcurrentSkipListMap<>();
 
     private final Map<Uri, String> topics = new ConcurrentHashMap<>();
 
@@ -65,9 +68,11 @@ public final class SupervisedConnection implements BrokerConnection {
 
     /** Describes a call to a sink or source of the mapping that hangs, if there is one. */
     Optional<String> overdueCall(String mapping) {
-        return executors.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(mapping + "/"))
-                .map(entry -> entry.getValue().currentError())
+        return executors
+                .subMap(mapping + "/", mapping + "/" + Character.MAX_VALUE)
+                .values()
+                .stream()
+                .map(ConnectorExecutor::currentError)
                 .filter(error -> !error.isEmpty())
                 .findFirst();
     }
@@ -75,7 +80,7 @@ public final class SupervisedConnection implements BrokerConnection {
     /**
      * Creates a sink; see {@link BrokerConnection#sink}.
      *
-     * @param role distinguishes the sinks of one mapping, each of which has its own thread
+     * @param role distinguishes the sinks of one mapping, each of which has its own executor
      */
     public SupervisedSink openSink(
             RunningMapping mapping, String role, String name, ConfigReader options)
@@ -270,7 +275,7 @@ public final class SupervisedConnection implements BrokerConnection {
             return statusExecutor.query("isDrained", source::isDrained);
         }
 
-        /** Also detects a lasting error. Must be called periodically, on the mapping's thread. */
+        /** Also detects a lasting error. Must be called periodically, by the mapping's task. */
         @Override
         public boolean hasFailed() {
             try {

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Calls a connector's sink through a {@link ConnectorExecutor} and times out missing results.
  * Records are handed over in batches to amortize the thread switch; batches stay small while the
- * sink blocks. Confined to the mapping's thread.
+ * sink blocks. Confined to the mapping's task.
  */
 public final class SupervisedSink implements Sink {
     private static final int MAX_BATCH_SIZE = 512;

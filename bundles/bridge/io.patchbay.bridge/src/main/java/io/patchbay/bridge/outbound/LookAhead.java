@@ -19,7 +19,7 @@ import java.util.function.Function;
 /**
  * Searches the outbox beyond a window of failed events for one that the destination accepts. That
  * tells a long run of bad events from a broken mapping without giving up any of them. The event
- * stays queued, and is sent again in its turn. Confined to the dispatcher's thread.
+ * stays queued, and is sent again in its turn. Confined to the dispatcher's task.
  */
 final class LookAhead {
     private final Outbox outbox;

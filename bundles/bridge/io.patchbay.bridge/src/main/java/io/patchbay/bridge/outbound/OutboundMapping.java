@@ -9,6 +9,7 @@ import io.patchbay.bridge.failover.FailoverTarget;
 import io.patchbay.bridge.failover.QueueReplicator.ReplicationHandle;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
+import io.patchbay.bridge.mapping.Resources;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.SupervisedConnection;
 import io.patchbay.bridge.mapping.SupervisedSink;
@@ -23,8 +24,8 @@ import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.json.Json;
-import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
@@ -49,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -58,7 +60,6 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     private static final int REPLAY_BATCH_SIZE = 1000;
 
-    private static final long FOLLOWER_POLL_NANOS = 50_000_000;
     private static final long TIMESTAMP_TIMEOUT_MILLIS = 250;
 
     private final MappingSubscription subscription;
@@ -71,7 +72,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     /**
      * The version of the link with which the mapping started. A later one may have a connector that
-     * rejects everything and is about to be rolled back. Confined to the mapping's thread.
+     * rejects everything and is about to be rolled back. Confined to the mapping's task.
      */
     private int trustedLinkVersion;
 
@@ -99,27 +100,31 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     }
 
     @Override
-    protected void process() throws IOException, InterruptedException {
-        try (Outbox currentOutbox = openOutbox();
-                ReplicationHandle replication = startReplication(currentOutbox);
-                OutboxWorker worker = startWriter(currentOutbox, replication)) {
-            outbox = currentOutbox;
-            hasFailed = false;
-            activeWorker = worker;
-            activeReplication = replication;
-            runConnectionLoop();
-        } finally {
-            if (outbox instanceof MemoryOutbox discarded && discarded.size() > 0) {
-                stats.droppedAtMostOnce.add(discarded.size());
-                LOG.warn(
-                        "Mapping {} stopped; dropping {} queued at-most-once events",
-                        spec().name(),
-                        discarded.size());
-            }
-            activeReplication = null;
-            activeWorker = null;
-            outbox = null;
+    protected void openQueue(Resources resources) throws IOException {
+        resources.onClose(this::onQueueClosed);
+        Outbox opened = resources.add(openOutbox());
+        ReplicationHandle replication = startReplication(opened);
+        if (replication != null) {
+            resources.add(replication);
         }
+        OutboxWorker worker = resources.add(startWriter(opened, replication));
+        outbox = opened;
+        activeWorker = worker;
+        activeReplication = replication;
+    }
+
+    private void onQueueClosed() {
+        if (outbox instanceof MemoryOutbox discarded && discarded.size() > 0) {
+            stats.droppedAtMostOnce.add(discarded.size());
+            LOG.warn(
+                    "Mapping {} stopped; dropping {} queued at-most-once events",
+                    spec().name(),
+                    discarded.size());
+        }
+        hasFailed = false;
+        activeReplication = null;
+        activeWorker = null;
+        outbox = null;
     }
 
     private OutboxWorker startWriter(Outbox target, @Nullable ReplicationHandle replication) {
@@ -132,7 +137,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                         ? () -> CompletableFuture.completedFuture(null)
                         : replication::whenReplicated;
         subscription.writer().holdWhile(() -> context.data().isRealmReplaced(spec(), dataId));
-        return subscription.writer().start(target, limits, whenReplicated, this::wakeDispatcher);
+        return subscription.writer().start(target, limits, whenReplicated, this::signal);
     }
 
     /**
@@ -211,7 +216,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     protected void afterStop() {
         OutboxWorker worker = activeWorker;
         if (worker != null) {
-            // the mapping thread is stuck, and a replacement may now write to the queue
+            // the mapping's task is stuck, and a replacement may now write to the queue
             worker.close();
         }
         if (outbox instanceof DurableOutbox durable) {
@@ -275,92 +280,82 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     }
 
     @Override
-    protected void processConnection(SupervisedConnection connection) throws Exception {
-        awaitFollowerProgress();
+    protected Transfer openTransfer(SupervisedConnection connection, Resources resources)
+            throws Exception {
         Outbox currentOutbox = Objects.requireNonNull(outbox);
         String sinkName = sinkName();
         var converter = new OutboundConverter(spec(), conversionContext(connection));
         ConfigReader options =
                 spec().reader("/action/options", converter.constantOptions().asMap());
-        try (SupervisedSink sink = connection.openSink(this, "sink", sinkName, options)) {
-            spec().unknownKeys().check(options);
+        SupervisedSink sink = resources.add(connection.openSink(this, "sink", sinkName, options));
+        spec().unknownKeys().check(options);
 
-            var codec = new QueuedEventCodec(context.formats());
-            var failed = new DeadLetterBatch(currentOutbox, deadLetters, codec);
-            DeliveryPolicy policy = spec().delivery();
-            Sink target = link.resolvingSecrets(sink, converter.secretHeaders());
-            var dispatcher =
-                    new OutboxDispatcher(
-                            currentOutbox,
-                            converter,
-                            target,
-                            policy,
-                            spec().queue().bytesMax(),
-                            stats,
-                            failed);
-            if (trustedLinkVersion == 0) {
-                trustedLinkVersion = link.openedVersion();
-            } else if (trustedLinkVersion != link.openedVersion()) {
-                dispatcher.distrust();
-            }
-            onOpened();
-            dispatch(dispatcher, sink, currentOutbox, sinkName);
+        var codec = new QueuedEventCodec(context.formats());
+        var failed = new DeadLetterBatch(currentOutbox, deadLetters, codec);
+        DeliveryPolicy policy = spec().delivery();
+        Sink target = link.resolvingSecrets(sink, converter.secretHeaders());
+        var dispatcher =
+                new OutboxDispatcher(
+                        currentOutbox,
+                        converter,
+                        target,
+                        policy,
+                        spec().queue().bytesMax(),
+                        stats,
+                        failed,
+                        this::signal);
+        if (trustedLinkVersion == 0) {
+            trustedLinkVersion = link.openedVersion();
+        } else if (trustedLinkVersion != link.openedVersion()) {
+            dispatcher.distrust();
+        }
+        onOpened();
+        activeDispatcher = dispatcher;
+        resources.onClose(() -> drain(dispatcher, currentOutbox));
+        // The sink may have opened before the name of the node was known.
+        return () -> sinkName.equals(sinkName()) ? dispatch(dispatcher, sink) : SerialTask.DONE;
+    }
+
+    private long dispatch(OutboxDispatcher dispatcher, SupervisedSink sink) throws IOException {
+        overdueResult = sink.checkResults();
+        if (dispatcher.isIdle() && sink.replaceIfFailing()) {
+            LOG.info("Mapping {}: replaced a sink that kept failing", spec().name());
+        }
+        try {
+            return dispatcher.poll();
         } catch (IOException e) {
-            // reopening an in-memory outbox would lose its events
-            hasFailed = spec().delivery().isAtLeastOnce();
+            onQueueFailed();
             throw e;
         }
     }
 
-    private void dispatch(
-            OutboxDispatcher dispatcher, SupervisedSink sink, Outbox currentOutbox, String sinkName)
-            throws IOException {
-        activeDispatcher = dispatcher;
+    private void drain(OutboxDispatcher dispatcher, Outbox currentOutbox) throws IOException {
+        activeDispatcher = null;
+        overdueResult = "";
+        clearInterrupt();
         try {
-            dispatcher.run(
-                    () -> {
-                        overdueResult = sink.checkResults();
-                        if (dispatcher.isIdle() && sink.replaceIfFailing()) {
-                            LOG.info(
-                                    "Mapping {}: replaced a sink that kept failing", spec().name());
-                        }
-                        // The sink may have opened before the name of the node was known.
-                        return !canUseLink() || !sinkName.equals(sinkName());
-                    });
+            dispatcher.drain();
+        } catch (IOException e) {
+            onQueueFailed();
+            throw e;
         } finally {
-            activeDispatcher = null;
-            overdueResult = "";
-            clearInterrupt();
-            try {
-                dispatcher.drain();
-            } finally {
-                stats.droppedAtMostOnce.add(currentOutbox.rewind());
-            }
+            stats.droppedAtMostOnce.add(currentOutbox.rewind());
         }
+    }
+
+    private void onQueueFailed() {
+        // reopening an in-memory outbox would lose its events
+        hasFailed = spec().delivery().isAtLeastOnce();
     }
 
     /**
      * Waits for the previous follower's progress, to avoid resending events that it took over while
      * this node was down.
      */
-    private void awaitFollowerProgress() throws InterruptedException {
-        ReplicationHandle replication = activeReplication;
-        while (replication != null && replication.isAwaitingFollower() && canUseLink()) {
-            link.awaitSignal(FOLLOWER_POLL_NANOS);
-        }
-    }
-
-    private void wakeDispatcher() {
-        OutboxDispatcher dispatcher = activeDispatcher;
-        if (dispatcher != null) {
-            dispatcher.wake();
-        }
-    }
-
     @Override
-    protected void wake() {
-        super.wake();
-        wakeDispatcher();
+    protected boolean isReadyToTransfer() {
+        ReplicationHandle replication = activeReplication;
+        return replication == null || !replication.isAwaitingFollower();
     }
 
     @Override
@@ -376,16 +371,17 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     private long oldestTimestamp(Outbox queue) {
         if (queue.size() == 0) {
             oldestTimestamp = 0;
-        } else if (isReadingTimestamp.compareAndSet(false, true)) {
-            Runnable read =
+        } else if (!queue.isStalled() && isReadingTimestamp.compareAndSet(false, true)) {
+            LongSupplier read =
                     () -> {
                         try {
                             oldestTimestamp = queue.oldestTimestamp();
+                            return SerialTask.DONE;
                         } finally {
                             isReadingTimestamp.set(false);
                         }
                     };
-            Thread reader = DedicatedEventLoop.daemonThreads("bridge-status").newThread(read);
+            var reader = new SerialTask("bridge-status", read);
             reader.start();
             try {
                 reader.join(TIMESTAMP_TIMEOUT_MILLIS);

@@ -14,6 +14,7 @@ import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.InvalidOptionException;
 
@@ -27,11 +28,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /**
  * Sends outbox entries to a sink as its {@link DeliveryWindow} hands them out. Confined to one
- * thread, except for {@link #wake} and {@link #stall}.
+ * task, except for {@link #stall}.
  */
 final class OutboxDispatcher {
     private static final long MAX_BUFFERED_BYTES = MemoryPolicy.BRIDGE_OUTBOUND.bytes();
@@ -51,9 +51,10 @@ final class OutboxDispatcher {
     private static final long LINGER_NANOS = 500_000;
 
     private static final long IDLE_NANOS = 1_000_000_000;
+    private static final long EMPTY_NANOS = 3_500_000_000L;
     private static final long DRAIN_TIMEOUT_NANOS = 3_000_000_000L;
 
-    private final Thread thread = Thread.currentThread();
+    private final Runnable onWork;
     private final Outbox outbox;
     private final OutboundConverter converter;
     private final Sink sink;
@@ -64,8 +65,7 @@ final class OutboxDispatcher {
     private final DeliveryWindow<PendingEvent> window;
     private final LookAhead lookAhead;
     private final Queue<SendCompletion> completions = new ConcurrentLinkedQueue<>();
-    private volatile boolean isParked;
-    private volatile boolean isWakeupRequested;
+    private volatile @Nullable Thread drainingThread;
 
     private final BufferAccount memory = new BufferAccount("an outbound mapping");
 
@@ -136,7 +136,11 @@ final class OutboxDispatcher {
         }
     }
 
-    /** Must be called on the thread that will run the dispatcher. */
+    /**
+     * Creates a dispatcher.
+     *
+     * @param onWork requests a call of {@link #poll}; must not block
+     */
     OutboxDispatcher(
             Outbox outbox,
             OutboundConverter converter,
@@ -144,7 +148,9 @@ final class OutboxDispatcher {
             DeliveryPolicy policy,
             long maxQueueBytes,
             MappingStats stats,
-            DeadLetterBatch deadLetterBatch) {
+            DeadLetterBatch deadLetterBatch,
+            Runnable onWork) {
+        this.onWork = onWork;
         this.outbox = outbox;
         this.converter = converter;
         this.sink = sink;
@@ -173,12 +179,9 @@ final class OutboxDispatcher {
         return stall != null ? stall : window.stall();
     }
 
-    /** Wakes the dispatcher thread to check for work. */
-    void wake() {
-        isWakeupRequested = true;
-        if (isParked) {
-            LockSupport.unpark(thread);
-        }
+    private void wake() {
+        onWork.run();
+        LockSupport.unpark(drainingThread);
     }
 
     /** Returns whether the results of all sends have been processed. */
@@ -186,53 +189,47 @@ final class OutboxDispatcher {
         return window.inFlight() == 0 && lookAhead.isIdle();
     }
 
-    /** Runs the dispatch loop until the stop condition is true. */
-    void run(BooleanSupplier shouldStop) throws IOException {
-        while (!shouldStop.getAsBoolean()) {
-            isWakeupRequested = false;
-            boolean isBusy = processCompletions() | sendBatch() | lookAhead.poll();
-            if (needsFlush) {
-                needsFlush = false;
-                sink.flush();
-            }
-            deadLetterBatch.commit(stats);
-            outbox.checkpoint();
-            if (!isBusy) {
-                awaitWork();
-            } else if (window.inFlight() >= LINGER_THRESHOLD) {
-                LockSupport.parkNanos(this, LINGER_NANOS);
-            }
+    /** Does the work that is due, and returns the nanoseconds until it must be called again. */
+    long poll() throws IOException {
+        boolean isBusy = processCompletions() | sendBatch() | lookAhead.poll();
+        if (needsFlush) {
+            needsFlush = false;
+            sink.flush();
         }
+        deadLetterBatch.commit(stats);
+        outbox.checkpoint();
+        if (isBusy && window.inFlight() >= LINGER_THRESHOLD) {
+            LockSupport.parkNanos(this, LINGER_NANOS);
+        }
+        return isBusy ? 0 : idleNanos();
+    }
+
+    private long idleNanos() {
+        if (outbox.size() == 0 && memory.bytes() == 0) {
+            return SerialTask.jitter(EMPTY_NANOS);
+        }
+        long nanos = Math.min(window.idleNanos(), SerialTask.jitter(IDLE_NANOS));
+        return unconverted == null
+                ? nanos
+                : Math.min(nanos, conversionRetryNanos - System.nanoTime());
     }
 
     /** Stops sending and waits up to three seconds for in-flight records. */
     void drain() throws IOException {
         window.stopRetries();
+        drainingThread = Thread.currentThread();
         long deadline = System.nanoTime() + DRAIN_TIMEOUT_NANOS;
         while (window.inFlight() > 0 && System.nanoTime() < deadline) {
-            isWakeupRequested = false;
+
             if (!processCompletions()) {
-                park(deadline - System.nanoTime());
+                LockSupport.parkNanos(this, deadline - System.nanoTime());
             }
         }
+        drainingThread = null;
         processCompletions();
         window.close().forEach(this::release);
         deadLetterBatch.commit(stats);
         outbox.checkpoint();
-    }
-
-    private void awaitWork() {
-        long now = System.nanoTime();
-        long nanos = window.idleNanos();
-        park(unconverted == null ? nanos : Math.min(nanos, conversionRetryNanos - now));
-    }
-
-    private void park(long nanos) {
-        isParked = true;
-        if (!isWakeupRequested && nanos > 0) {
-            LockSupport.parkNanos(this, Math.min(nanos, IDLE_NANOS));
-        }
-        isParked = false;
     }
 
     /** Sends the events that are due, and reads further ones. Returns whether there were any. */

@@ -6,6 +6,7 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.disk.Disk;
 import io.patchbay.support.log.LogThrottle;
 
@@ -19,13 +20,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * The only thread that adds events to an outbox. It writes the batches of an {@link OutboxWriter}
- * and the events of other nodes, and applies the overflow policy. It has no lock of its own.
+ * The only task that adds events to an outbox. It writes the batches of an {@link OutboxWriter} and
+ * the events of other nodes, and applies the overflow policy. It has no lock of its own.
  */
 final class OutboxWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxWorker.class);
@@ -41,7 +41,7 @@ final class OutboxWorker implements AutoCloseable {
      * How often waiting events are tried again without a signal. The outbox signals freed capacity,
      * but nothing signals that events have expired or that others have freed disk space or memory.
      */
-    private static final long RECHECK_MILLIS = 50;
+    private static final long RECHECK_NANOS = 250_000_000;
 
     private final String name;
     private final OutboxWriter writer;
@@ -50,13 +50,18 @@ final class OutboxWorker implements AutoCloseable {
     private final QueueLimits limits;
     private final Supplier<CompletionStage<Void>> whenReplicated;
     private final Runnable onWrite;
-    private final Thread thread;
-    private final Semaphore signals = new Semaphore(0);
+    private final SerialTask task;
+
     private final Queue<Runnable> takeovers = new ConcurrentLinkedQueue<>();
     private volatile boolean isStopping;
     private volatile boolean hasEnded;
     private volatile boolean hasFailed;
     private long nextWriteNanos = System.nanoTime();
+
+    /** The batch that waits for capacity or disk space, and holds up all others. */
+    private @Nullable WaitingBatch waiting;
+
+    private record WaitingBatch(Batch batch, boolean isInbound) {}
 
     OutboxWorker(
             String name,
@@ -73,13 +78,13 @@ final class OutboxWorker implements AutoCloseable {
         this.limits = limits;
         this.whenReplicated = whenReplicated;
         this.onWrite = onWrite;
-        this.thread = Thread.ofPlatform().name("bridge-in-" + name).daemon().unstarted(this::run);
+        this.task = new SerialTask("bridge-in-" + name, this::step);
     }
 
     void start() {
         outbox.setLimit(limits.maxBytes());
         outbox.setCapacityListener(this::onCapacityFreed);
-        thread.start();
+        task.start();
     }
 
     private void onCapacityFreed() {
@@ -88,9 +93,9 @@ final class OutboxWorker implements AutoCloseable {
         }
     }
 
-    /** Ends the current or next wait of the thread. Does not block. */
+    /** Makes the task check for work. Does not block. */
     void wake() {
-        signals.release();
+        task.wake();
     }
 
     Outbox outbox() {
@@ -159,49 +164,57 @@ final class OutboxWorker implements AutoCloseable {
         }
     }
 
-    private void run() {
+    private long step() {
+        boolean isLast = true;
         try {
-            boolean isLast = false;
-            while (!isLast && !hasFailed) {
-                if (!shouldStop() && (!writer.hasNewWork() || writer.mustHold())) {
-                    awaitSignal();
-                } else {
-                    consumeSignals();
-                }
-                isLast = shouldStop();
-                if (!hasFailed && writer.hasWork() && !writer.mustHold()) {
-                    writeBatches();
-                }
+            runTakeovers();
+            boolean wasStopping = shouldStop();
+            WaitingBatch retried = waiting;
+            if (retried != null && !hasFailed) {
+                waiting = null;
+                write(retried.batch, retried.isInbound);
             }
-        } catch (InterruptedException e) {
-            LOG.debug("Mapping {}: outbox writer interrupted", name, e);
+            if (canWrite() && writer.hasWork()) {
+                writeBatches(retried != null && !retried.isInbound && !wasStopping);
+            }
+            isLast = wasStopping || hasFailed;
         } finally {
-            hasEnded = true;
-            runTakeovers(); // refuses them
+            if (isLast) {
+                end();
+            }
+        }
+        if (isLast) {
+            return SerialTask.DONE;
+        }
+        if (canWrite() && writer.hasNewWork()) {
+            return 0;
+        }
+        return writer.hasWork() ? SerialTask.jitter(RECHECK_NANOS) : SerialTask.UNTIL_WOKEN;
+    }
+
+    private boolean canWrite() {
+        return !hasFailed && waiting == null && !writer.mustHold();
+    }
+
+    private void end() {
+        hasEnded = true;
+        runTakeovers(); // refuses them
+        if (waiting != null && !waiting.isInbound) {
+            writer.reject(waiting.batch, new IOException("the queue is not open"));
         }
     }
 
-    /** Waits for a change, and serves the takeovers that have arrived. May return spuriously. */
-    private void awaitSignal() throws InterruptedException {
-        long timeoutMillis = writer.hasWork() ? RECHECK_MILLIS : Long.MAX_VALUE;
-        if (signals.tryAcquire(timeoutMillis, TimeUnit.MILLISECONDS)) {
-            consumeSignals();
-        }
-    }
-
-    private void consumeSignals() {
-        signals.drainPermits(); // first, so that a later takeover keeps its signal
-        runTakeovers();
-    }
-
-    private void writeBatches() throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(nextWriteNanos - System.nanoTime());
+    /** Writes both batches, or only the inbound one if it has had to wait behind the other. */
+    private void writeBatches(boolean isInboundTurn) {
+        LockSupport.parkNanos(this, nextWriteNanos - System.nanoTime());
         nextWriteNanos = System.nanoTime() + MIN_WRITE_INTERVAL_NANOS;
-        Batch pending = writer.takePendingBatch();
-        if (!pending.events.isEmpty()) {
-            write(pending, false);
+        if (!isInboundTurn) {
+            Batch pending = writer.takePendingBatch();
+            if (!pending.events.isEmpty()) {
+                write(pending, false);
+            }
         }
-        if (hasFailed) {
+        if (hasFailed || waiting != null) {
             return;
         }
         Batch inbound = writer.holdInboundBatch();
@@ -212,9 +225,10 @@ final class OutboxWorker implements AutoCloseable {
     }
 
     /**
-     * Writes a batch. If that is not possible, an inbound batch is kept and any other is rejected.
+     * Writes a batch. If that is not possible, it waits if the policy says so. Otherwise an inbound
+     * batch is kept and any other is rejected.
      */
-    private void write(Batch batch, boolean isInbound) throws InterruptedException {
+    private void write(Batch batch, boolean isInbound) {
         try {
             boolean hasCapacity = ensureCapacity(batch);
             Disk.Lease space = hasCapacity ? reserveSpace(batch) : null;
@@ -223,6 +237,9 @@ final class OutboxWorker implements AutoCloseable {
                 writer.release(batch);
                 writer.setWriteError("");
                 replicated.whenComplete((done, failure) -> batch.complete(failure));
+            } else if (slowsPublishers() && !shouldStop()) {
+                waiting = new WaitingBatch(batch, isInbound);
+                return;
             } else if (!isInbound) {
                 String reason =
                         hasCapacity ? outbox.refuse(batch.events.size()) : "the queue is full";
@@ -255,7 +272,7 @@ final class OutboxWorker implements AutoCloseable {
     }
 
     /** Applies the overflow policy, and returns whether the batch may be added. */
-    private boolean ensureCapacity(Batch batch) throws IOException, InterruptedException {
+    private boolean ensureCapacity(Batch batch) throws IOException {
         long maxBytes =
                 limits.overflowPolicy() == OverflowPolicy.DROP_OLDEST
                         ? outbox.capacityWhenDropping(limits.maxBytes())
@@ -265,7 +282,7 @@ final class OutboxWorker implements AutoCloseable {
                 continue;
             }
             switch (limits.overflowPolicy()) {
-                case DROP_NEWEST -> {
+                case DROP_NEWEST, SLOW_PUBLISHER -> {
                     return false;
                 }
                 case DROP_OLDEST -> {
@@ -278,13 +295,6 @@ final class OutboxWorker implements AutoCloseable {
                     if (outbox.bytes() >= bytesBefore) {
                         return false;
                     }
-                }
-                case SLOW_PUBLISHER -> {
-                    if (shouldStop()) {
-                        return false;
-                    }
-                    awaitSignal();
-                    maxBytes = outbox.capacity(limits.maxBytes());
                 }
             }
         }
@@ -303,16 +313,11 @@ final class OutboxWorker implements AutoCloseable {
      * Reserves disk space. Even {@code drop_oldest} drops nothing for it, because another program
      * that fills the disk would then empty the queue.
      */
-    private Disk.@Nullable Lease reserveSpace(Batch batch)
-            throws IOException, InterruptedException {
+    private Disk.@Nullable Lease reserveSpace(Batch batch) throws IOException {
         Disk.Lease space = outbox.tryReserve(batch.bytes);
-        while (space == null) {
+        if (space == null) {
             freeSpace();
             space = outbox.tryReserve(batch.bytes);
-            if (space != null || !slowsPublishers() || shouldStop()) {
-                break;
-            }
-            awaitSignal();
         }
         return space;
     }
@@ -347,7 +352,7 @@ final class OutboxWorker implements AutoCloseable {
         isStopping = true;
         wake();
         try {
-            thread.join();
+            task.join(Long.MAX_VALUE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

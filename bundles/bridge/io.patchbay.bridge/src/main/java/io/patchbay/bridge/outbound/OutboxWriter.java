@@ -263,7 +263,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     }
 
     /**
-     * Starts a thread that writes events to the outbox until this writer or the returned worker is
+     * Starts a task that writes events to the outbox until this writer or the returned worker is
      * closed. Events that arrive after the worker stops are left for the next worker.
      *
      * @param whenReplicated supplies a stage that delays acknowledgements after a write, for

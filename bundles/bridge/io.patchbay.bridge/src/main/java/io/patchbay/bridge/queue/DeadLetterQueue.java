@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The persistent dead-letter queue of a mapping. The oldest entries are evicted when the size limit
@@ -47,6 +48,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     private final Path directory;
     private final QueueJournal files;
     private final long limitBytes;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private Journal journal;
     private boolean hasFailed;
     private boolean isClosed;
@@ -96,6 +98,21 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
             }
         }
         indexedHoles = journal.holesFound();
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Adds a listener for new entries. It must not block. */
+    public void addListener(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    public void removeListener(Runnable listener) {
+        listeners.remove(listener);
+    }
+
+    /** Returns whether there is a dead letter with a greater ID. */
+    public synchronized boolean hasEntryAfter(long id) {
+        return index.higherKey(id) != null;
     }
 
     static boolean isDeadLetter(byte[] record) {
@@ -228,6 +245,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         }
         commit();
         added.forEach(this::addToIndex);
+        listeners.forEach(Runnable::run);
         while (bytes > limitBytes) {
             removeFromIndex(index.firstKey());
             dropped++;

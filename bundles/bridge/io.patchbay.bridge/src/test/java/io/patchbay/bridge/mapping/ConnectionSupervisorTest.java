@@ -17,8 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -54,29 +52,6 @@ class ConnectionSupervisorTest {
                     .hasValue("link link no longer opens: not connected yet");
             error.set(Optional.empty());
             await().atMost(Duration.ofMinutes(1)).until(() -> baseline.regression().isEmpty());
-        }
-    }
-
-    @Test
-    void backoffContinuesWhenOtherMappingsReleaseTheLink() throws Exception {
-        try (var link = new ConnectionSupervisor("link", settings -> settings, () -> NEVER)) {
-            var checks = new AtomicInteger();
-            var backoff =
-                    new FutureTask<>(
-                            () -> {
-                                link.backOff(NEVER.toNanos(), () -> checks.incrementAndGet() > 3);
-                                return checks.get();
-                            });
-            Thread.ofPlatform().daemon().start(backoff);
-
-            await().atMost(Duration.ofMinutes(1))
-                    .until(
-                            () -> {
-                                link.release();
-                                return backoff.isDone();
-                            });
-
-            assertThat(backoff.get()).isEqualTo(4);
         }
     }
 

@@ -54,6 +54,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -130,10 +131,20 @@ class OutboxDispatcherTest {
                                 stats));
         var deadLetterBatch =
                 new DeadLetterBatch(outbox, deadLetters, new QueuedEventCodec(NO_FORMATS));
+        Thread thread = Thread.currentThread();
         var dispatcher =
                 new OutboxDispatcher(
-                        outbox, converter, sink, policy, 1 << 30, stats, deadLetterBatch);
-        dispatcher.run(() -> outbox.size() == 0);
+                        outbox,
+                        converter,
+                        sink,
+                        policy,
+                        1 << 30,
+                        stats,
+                        deadLetterBatch,
+                        () -> LockSupport.unpark(thread));
+        for (long nanos = 0; outbox.size() > 0; nanos = dispatcher.poll()) {
+            LockSupport.parkNanos(nanos);
+        }
     }
 
     private static String text(BridgeRecord record) {

@@ -1,0 +1,85 @@
+package io.patchbay.bridge.support;
+
+import io.patchbay.support.concurrent.DedicatedEventLoop;
+
+import java.security.PrivilegedAction;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that all mappings share. A task never waits for a thread, so one that hangs delays no
+ * other. Idle threads end, so nothing needs to be shut down. Thread-safe.
+ *
+ * <p>Virtual threads would not contain a hang: file I/O occupies their carrier, and on Java 21 so
+ * does a connector that blocks in a {@code synchronized} method.
+ */
+public final class BridgeThreads {
+    private static final String IDLE_NAME = "bridge-idle";
+    private static final long KEEP_ALIVE_MILLIS = 500;
+
+    /** Threads are replaced after this time, because their thread-locals can retain a plug-in. */
+    private static final long POOL_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final ScheduledThreadPoolExecutor TIMER = newTimer();
+    private static volatile Pool pool = newPool();
+
+    private record Pool(Executor executor, long createdNanos) {}
+
+    private BridgeThreads() {}
+
+    /** Runs a task, which may block, on a thread that has the given name meanwhile. */
+    public static void execute(String name, Runnable task) {
+        if (System.nanoTime() - pool.createdNanos > POOL_LIFETIME_NANOS) {
+            pool = newPool();
+        }
+        pool.executor.execute(
+                () -> {
+                    Thread thread = Thread.currentThread();
+                    thread.setName(name);
+                    task.run();
+                    thread.setName(IDLE_NAME);
+                    thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
+                });
+    }
+
+    /** Runs a task, which must not block, after a delay. */
+    static Future<?> schedule(Runnable task, long delayNanos) {
+        return TIMER.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private static Pool newPool() {
+        return new Pool(
+                new ThreadPoolExecutor(
+                        0,
+                        Integer.MAX_VALUE,
+                        KEEP_ALIVE_MILLIS,
+                        TimeUnit.MILLISECONDS,
+                        new SynchronousQueue<>(),
+                        task -> newThread(IDLE_NAME, task)),
+                System.nanoTime());
+    }
+
+    private static ScheduledThreadPoolExecutor newTimer() {
+        var timer = new ScheduledThreadPoolExecutor(1, task -> newThread("bridge-timer", task));
+        timer.setRemoveOnCancelPolicy(true);
+        timer.setKeepAliveTime(KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        return timer;
+    }
+
+    /**
+     * Before Java 24, a thread and its descendants retain the plug-ins on their creator's stack.
+     */
+    @SuppressWarnings("removal") // called only on versions that need it
+    private static Thread newThread(String name, Runnable task) {
+        PrivilegedAction<Thread> create =
+                () -> DedicatedEventLoop.daemonThreads(name).newThread(task);
+        return Runtime.version().feature() < 24
+                ? java.security.AccessController.doPrivileged(create)
+                : create.run();
+    }
+}
