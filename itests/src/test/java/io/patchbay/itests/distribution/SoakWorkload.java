@@ -89,6 +89,22 @@ final class SoakWorkload {
               "paths": {"/echo": {"get": {"action":
                 {"type": "wamp_call", "procedure": "soak.echo.n3", "args": [0]}}}}}}}
             """;
+
+    /** Each tenant has a mapping in each direction, which together return its events as calls. */
+    private static final int TENANTS = 50;
+
+    private static final String TENANT_OUTBOUND =
+            """
+            {"name": "tenant-%1$d-out", "bridge": "mqtt",
+             "match": {"realm": "com.example.soak", "topic": "soak.tenant.%1$d"},
+             "action": {"topic": "tenant-%1$d", "value": "{{event.args |> head}}"}}
+            """;
+    private static final String TENANT_INBOUND =
+            """
+            {"name": "tenant-%1$d-in", "bridge": "mqtt", "from": {"topics": "tenant-%1$d"},
+             "action": {"type": "wamp_call", "realm": "com.example.soak", "procedure": "soak.echo.tenants"}}
+            """;
+
     private static final String OUTBOUND =
             """
             {"name": "%1$s-out", "bridge": "%1$s",
@@ -166,6 +182,10 @@ final class SoakWorkload {
                         "mqtt",
                         "endpoint",
                         "127.0.0.1:" + mqtt.port()));
+        for (int tenant = 0; tenant < TENANTS; tenant++) {
+            create("/bridges", json(TENANT_OUTBOUND.formatted(tenant)));
+            create("/bridges", json(TENANT_INBOUND.formatted(tenant)));
+        }
         for (String link : List.of("kafka", "mqtt")) {
             create("/bridges", json(OUTBOUND.formatted(link)));
             create("/bridges", json(INBOUND.formatted(link)));
@@ -230,10 +250,33 @@ final class SoakWorkload {
             activities.start("gateway requests" + on, 500, it -> requestGateway(it, node));
             activities.start("short sessions" + on, 1000, it -> visit(it, node));
         }
+        startTenants(activities);
         activities.start("password logins", 5000, this::logInWithPassword);
         activities.start("renewals", 1000, this::renew);
         activities.start("realms", 10_000, this::cycleRealm);
         activities.start("bundle changes", 15_000, this::cycleBundle);
+    }
+
+    private void startTenants(SoakActivities activities) {
+        for (int tenant = 0; tenant < TENANTS; tenant++) {
+            String subscription = " 1 tenant-" + tenant + "\n";
+            eventually()
+                    .untilAsserted(() -> assertThat(mqtt.log()).content().contains(subscription));
+        }
+        Flow flow = flow("tenants through MQTT", ConcurrentHashMap.newKeySet());
+        activities.start("invocations from tenants", 0, it -> echo(it, node(1), "tenants", flow));
+        activities.start("tenant publications", 200, it -> publishAsTenants(it, flow));
+    }
+
+    private void publishAsTenants(Activity activity, Flow flow) throws Exception {
+        try (Caller publisher = node(0).join(REALM)) {
+            activity.repeat(
+                    () -> {
+                        long number = numbers.incrementAndGet();
+                        publisher.publish("soak.tenant." + activity.count() % TENANTS, number);
+                        flow.acknowledged().add(number);
+                    });
+        }
     }
 
     /** Waits for everything that is acknowledged by now, and returns the counts. */

@@ -17,6 +17,7 @@ import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
+import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
@@ -40,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -95,6 +97,7 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     private final Map<String, String> startErrors = new ConcurrentHashMap<>();
     private final Map<String, String> formerQueueErrors = new ConcurrentHashMap<>();
+    private final Map<String, MappingStats> unstartedStats = new ConcurrentHashMap<>();
     private final SourceReleaser releaser;
 
     private Collection<LinkSpec> appliedLinks = List.of();
@@ -351,7 +354,7 @@ final class LinkAndMappingManager implements AutoCloseable {
 
         specs.keySet().forEach(this::getOrCreateLink);
         links.forEach((name, link) -> configure(link, specs.get(name)));
-        mappingSpecs.forEach(spec -> applyMapping(spec, starting.get(spec.name())));
+        applyMappings(mappingSpecs, starting);
         links.entrySet().stream()
                 .filter(link -> !specs.containsKey(link.getKey()) && !isUsed(link.getKey()))
                 .forEach(
@@ -379,7 +382,11 @@ final class LinkAndMappingManager implements AutoCloseable {
         for (MappingSpec spec : mappingSpecs) {
             RunningMapping running = mappings.get(spec.name());
             if (running == null || obsolete.contains(running)) {
-                MappingStats stats = running == null ? new MappingStats() : running.stats;
+                MappingStats stats =
+                        running == null
+                                ? Objects.requireNonNullElseGet(
+                                        unstartedStats.get(spec.name()), MappingStats::new)
+                                : running.stats;
                 starting.put(
                         spec.name(),
                         new PendingMapping(stats, acquireSubscription(running, spec, stats)));
@@ -493,6 +500,53 @@ final class LinkAndMappingManager implements AutoCloseable {
         return links.computeIfAbsent(name, this::newLink);
     }
 
+    /**
+     * Starts as many mappings as the heap can hold. A new mapping never displaces a running one.
+     */
+    private void applyMappings(
+            Collection<MappingSpec> specs, Map<String, PendingMapping> starting) {
+        var ordered = new ArrayList<>(specs);
+        ordered.sort(
+                Comparator.comparing((MappingSpec it) -> starting.containsKey(it.name()))
+                        .thenComparing(it -> !mappings.containsKey(it.name()))
+                        .thenComparing(MappingSpec::name));
+        unstartedStats.keySet().retainAll(starting.keySet());
+        long room = BridgeMemory.maxShards();
+        for (MappingSpec spec : ordered) {
+            PendingMapping pending = starting.get(spec.name());
+            if (pending == null || spec.shards() <= room) {
+                room -= spec.shards();
+                applyMapping(spec, pending);
+            } else {
+                refuse(
+                        spec,
+                        pending,
+                        "memory limit reached: the heap of this node holds "
+                                + BridgeMemory.maxShards()
+                                + " mappings or shards; increase it, or remove mappings");
+            }
+        }
+    }
+
+    /** Reports a mapping that does not run, and makes the publishers of its events get an error. */
+    private void refuse(MappingSpec spec, PendingMapping pending, String error) {
+        startErrors.put(spec.name(), error);
+        unstartedStats.put(spec.name(), pending.stats());
+        mappings.remove(spec.name());
+        MappingSubscription subscription = pending.subscription();
+        if (subscription != null) {
+            rejecting.add(subscription);
+            subscription.writer().close();
+            subscription.writer().rejectPending();
+        }
+    }
+
+    /** Returns how many events a mapping that is not running has refused or dropped. */
+    private long refusedEvents(String name) {
+        MappingStats stats = unstartedStats.get(name);
+        return stats == null ? 0 : stats.droppedFull.sum();
+    }
+
     private void applyMapping(MappingSpec spec, @Nullable PendingMapping pending) {
         if (pending == null) {
             mapping(spec.name())
@@ -517,19 +571,14 @@ final class LinkAndMappingManager implements AutoCloseable {
             }
             started.start();
             startErrors.remove(spec.name());
+            unstartedStats.remove(spec.name());
             if (subscription == null || !spec.delivery().isAtLeastOnce()) {
                 checkFormerQueue(started);
             }
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError e) {
             LOG.error("Failed to start mapping {}; retrying in 10 seconds", spec.name(), e);
             retryStartNanos = System.nanoTime() + RETRY_START_NANOS;
-            startErrors.put(spec.name(), "failed to start: " + ErrorMessages.describe(e));
-            mappings.remove(spec.name());
-            if (subscription != null) {
-                rejecting.add(subscription);
-                subscription.writer().close();
-                subscription.writer().rejectPending();
-            }
+            refuse(spec, pending, "failed to start: " + ErrorMessages.describe(e));
         }
     }
 
@@ -617,7 +666,17 @@ final class LinkAndMappingManager implements AutoCloseable {
     }
 
     private Map<String, Object> unstartedStatus(String name, String link, String error) {
-        return Map.of("name", name, "bridge", link, "state", "failing", "error", error);
+        return Map.of(
+                "name",
+                name,
+                "bridge",
+                link,
+                "state",
+                "failing",
+                "error",
+                error,
+                "dropped",
+                Map.of("full", refusedEvents(name)));
     }
 
     /** Returns the statuses of all mappings that exist, sorted by name. */

@@ -53,7 +53,11 @@ public final class Journal implements AutoCloseable {
     public static final int MAX_RECORD_BYTES = 64 << 20;
 
     private static final int MIN_RECLAIM_BYTES = 64 << 10;
-    private static final int MAX_IDLE_BUFFER_BYTES = 16 << 10;
+    private static final int MAX_IDLE_BUFFER_BYTES = 2 << 10;
+
+    /** Each thread keeps a direct buffer as large as its largest read or write. */
+    private static final int MAX_TRANSFER_BYTES = 64 << 10;
+
     private static final int VERIFY_BYTES = 64 << 10;
     private static final int PAGE_BYTES = 4096;
     private static final String SUFFIX = ".log";
@@ -403,6 +407,7 @@ public final class Journal implements AutoCloseable {
 
     /** Reads from a segment. An unreadable page yields zeros, so only its records become a hole. */
     int read(long segment, FileChannel file, ByteBuffer target, long offset) throws IOException {
+        target.limit(Math.min(target.limit(), target.position() + MAX_TRANSFER_BYTES));
         int pageBytes = (int) Math.min(target.remaining(), PAGE_BYTES - offset % PAGE_BYTES);
         for (int attempt = 0; attempt < 2; attempt++) {
             Disk.Lease operation = disk.beginOperation();
@@ -429,7 +434,8 @@ public final class Journal implements AutoCloseable {
 
     private static void write(FileChannel file, ByteSink source, long offset) throws IOException {
         var bytes = ByteBuffer.wrap(source.array(), 0, source.length());
-        while (bytes.hasRemaining()) {
+        while (bytes.position() < source.length()) {
+            bytes.limit(Math.min(source.length(), bytes.position() + MAX_TRANSFER_BYTES));
             file.write(bytes, offset + bytes.position());
         }
     }
@@ -503,9 +509,7 @@ public final class Journal implements AutoCloseable {
                     "the journal in " + folder + " is closed or an earlier write failed");
         }
         if (batch.length() == 0) {
-            if (batch.array().length > MAX_IDLE_BUFFER_BYTES) {
-                batch = new ByteSink();
-            }
+
             return;
         }
         Disk.Lease operation = disk.beginOperation();
@@ -527,6 +531,9 @@ public final class Journal implements AutoCloseable {
             }
             end = end + batch.length();
             batch.reset();
+            if (batch.array().length > MAX_IDLE_BUFFER_BYTES) {
+                batch = new ByteSink();
+            }
             writeMark(false);
         } catch (IOException | RuntimeException e) {
             isUnwritable = true;

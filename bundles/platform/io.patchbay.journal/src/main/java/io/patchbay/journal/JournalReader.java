@@ -23,11 +23,14 @@ public final class JournalReader implements AutoCloseable {
     /** The size of the buffer for a long scan. */
     public static final int BUFFER_BYTES = 256 << 10;
 
+    private static final byte[] EMPTY = {};
+
     private final Journal journal;
     private final CRC32C checksum = new CRC32C();
     private @Nullable FileChannel channel;
     private long segmentStart = -1;
-    private byte[] buffer;
+    private final int bufferBytes;
+    private byte[] buffer = EMPTY;
 
     /**
      * The unread bytes are {@code buffer[offset, limit)}. The first corresponds to {@code
@@ -44,10 +47,11 @@ public final class JournalReader implements AutoCloseable {
     }
 
     /**
-     * @param bufferBytes the initial size of the buffer, which grows to hold any record
+     * @param bufferBytes how much is read at once; the buffer is freed after a larger record and at
+     *     the end
      */
     public JournalReader(Journal journal, long position, int bufferBytes) {
-        this.buffer = new byte[bufferBytes];
+        this.bufferBytes = bufferBytes;
         this.journal = journal;
         this.position = position;
     }
@@ -84,6 +88,18 @@ public final class JournalReader implements AutoCloseable {
         return next(false);
     }
 
+    /**
+     * Returns the unverified length of the next record without reading it, or 0 if it is unknown.
+     */
+    public int peekLength() throws IOException {
+        seek(journal.start());
+        if (position >= journal.end() || position < openSegment() || !fill(Journal.HEADER_BYTES)) {
+            return 0;
+        }
+        int length = ByteArrayAccess.getInt(buffer, offset + 4);
+        return length > 0 && length <= journal.end() - position ? length : 0;
+    }
+
     private byte @Nullable [] next(boolean skipsCorruptBytes) throws IOException {
         while (true) {
             seek(journal.start());
@@ -109,6 +125,11 @@ public final class JournalReader implements AutoCloseable {
                 int from = offset + Journal.HEADER_BYTES;
                 byte[] record = Arrays.copyOfRange(buffer, from, from + length);
                 skipTo(position + Journal.HEADER_BYTES + length);
+                if (offset == limit && (buffer.length > bufferBytes || position >= journal.end())) {
+                    buffer = EMPTY;
+                    offset = 0;
+                    limit = 0;
+                }
                 return record;
             }
             if (!skipsCorruptBytes) {
@@ -196,10 +217,9 @@ public final class JournalReader implements AutoCloseable {
             limit -= offset;
             offset = 0;
         }
-        if (count > buffer.length) {
-            buffer = Arrays.copyOf(buffer, count);
-        } else if (count <= BUFFER_BYTES && buffer.length > BUFFER_BYTES) {
-            buffer = Arrays.copyOf(buffer, Math.max(BUFFER_BYTES, limit));
+        int size = Math.max(count, Math.clamp(journal.end() - position, 0, bufferBytes));
+        if (size > buffer.length || buffer.length > Math.max(size, bufferBytes)) {
+            buffer = Arrays.copyOf(buffer, size);
         }
         while (limit < count) {
             int read = read(ByteBuffer.wrap(buffer, limit, buffer.length - limit));

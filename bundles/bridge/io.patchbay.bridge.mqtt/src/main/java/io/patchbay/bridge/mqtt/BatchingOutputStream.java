@@ -17,12 +17,13 @@ import java.util.concurrent.locks.LockSupport;
  * Thread-safe.
  */
 final class BatchingOutputStream extends OutputStream {
-    private static final int MAX_BUFFER_BYTES = 64 << 10;
+    private static final int MAX_BUFFER_BYTES = MqttNetworkModule.MAX_TRANSFER_BYTES;
+    private static final int MAX_IDLE_BYTES = 1024;
     private static final int PACKET_TYPE_MASK = 0xf0;
     private static final int PUBLISH = 0x30;
 
     private final Runnable onWritten;
-    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private final AtomicInteger expectedMessages = new AtomicInteger();
     private OutputStream socket = nullOutputStream();
     private byte @Nullable [] connectPacket;
@@ -91,10 +92,13 @@ final class BatchingOutputStream extends OutputStream {
                 awaitBatchEnd();
             }
         }
-        if (buffer.size() + length > MAX_BUFFER_BYTES) {
-            writeBuffer();
+        for (int written = 0; written < length; written += MAX_BUFFER_BYTES) {
+            int count = Math.min(length - written, MAX_BUFFER_BYTES);
+            if (buffer.size() + count > MAX_BUFFER_BYTES && connectPacket == null) {
+                writeBuffer();
+            }
+            buffer.write(bytes, offset + written, count);
         }
-        buffer.write(bytes, offset, length);
     }
 
     private void awaitBatchEnd() throws IOException {
@@ -135,7 +139,11 @@ final class BatchingOutputStream extends OutputStream {
         try {
             buffer.writeTo(socket);
         } finally {
-            buffer.reset();
+            if (buffer.size() > MAX_IDLE_BYTES) {
+                buffer = new ByteArrayOutputStream();
+            } else {
+                buffer.reset();
+            }
             onWritten.run();
         }
     }

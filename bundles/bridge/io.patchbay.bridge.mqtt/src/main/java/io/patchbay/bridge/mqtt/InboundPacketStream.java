@@ -177,8 +177,7 @@ final class InboundPacketStream extends InputStream {
         byte[] body = publishBody;
         if (body == null) {
             if (awaitCapacity()) {
-                int kept = isOversized() ? PacketDecoder.MAX_TOPIC_AND_ID_BYTES : publishLength;
-                publishBody = new byte[Math.min(kept, publishLength)];
+                publishBody = new byte[keptBytes()];
             }
         } else if (publishBytesRead < body.length) {
             readSome(body, publishBytesRead, body.length - publishBytesRead);
@@ -190,13 +189,23 @@ final class InboundPacketStream extends InputStream {
         }
     }
 
+    private int keptBytes() {
+        return isOversized()
+                ? Math.min(PacketDecoder.MAX_TOPIC_AND_ID_BYTES, publishLength)
+                : publishLength;
+    }
+
     private boolean isOversized() {
-        return publishLength > maxMessageBytes;
+        return publishLength > maxMessageBytes || listener.isDiscarding();
     }
 
     private boolean awaitCapacity() throws IOException {
         try {
-            isSuspended = !listener.awaitCapacity(PLACEHOLDER_INTERVAL_NANOS);
+            isSuspended = !listener.awaitCapacity(keptBytes(), PLACEHOLDER_INTERVAL_NANOS);
+            if (isClosed) {
+                listener.onMessageAbandoned();
+                throw new EOFException("the MQTT connection is closed");
+            }
             return !isSuspended;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -205,7 +214,8 @@ final class InboundPacketStream extends InputStream {
     }
 
     private void readSome(byte[] bytes, int offset, int length) throws IOException {
-        int count = source.read(bytes, offset, length);
+        int count =
+                source.read(bytes, offset, Math.min(length, MqttNetworkModule.MAX_TRANSFER_BYTES));
         if (count < 0) {
             throw new EOFException();
         }
@@ -240,6 +250,10 @@ final class InboundPacketStream extends InputStream {
 
     @Override
     public void close() {
+        boolean wasClosed = isClosed;
         isClosed = true;
+        if (!wasClosed) {
+            listener.onMessageAbandoned();
+        }
     }
 }

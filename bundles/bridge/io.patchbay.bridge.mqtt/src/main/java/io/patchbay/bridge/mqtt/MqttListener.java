@@ -10,11 +10,19 @@ interface MqttListener {
     void onMessage(PahoConnection connection, InboundMessage message);
 
     /**
-     * Blocks until another message may be read.
+     * Blocks until a message of that size may be read.
      *
      * @return {@code false} if the timeout elapsed first
      */
-    default boolean awaitCapacity(long timeoutNanos) throws InterruptedException {
+    default boolean awaitCapacity(int bytes, long timeoutNanos) throws InterruptedException {
         return true;
     }
+
+    /** Returns whether messages are ignored, so that their content need not be kept. */
+    default boolean isDiscarding() {
+        return false;
+    }
+
+    /** Called when a message for which capacity was requested will not be delivered. */
+    default void onMessageAbandoned() {}
 }

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
 final class MqttNetworkModule
         implements org.eclipse.paho.client.mqttv3.internal.NetworkModule,
                 org.eclipse.paho.mqttv5.client.internal.NetworkModule {
+    /** Each of Paho's threads keeps a direct buffer as large as its largest read or write. */
+    static final int MAX_TRANSFER_BYTES = 16 << 10;
+
     private final MqttEndpoint endpoint;
     private final SocketTransport transport;
     private final Thread.UncaughtExceptionHandler supervisor;

@@ -60,6 +60,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     private volatile boolean isDrained;
     private volatile boolean isClosed;
     private boolean isPaused;
+    private boolean isWaitingForMemory;
 
     /**
      * Creates a source.
@@ -116,7 +117,10 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
 
     @Override
     public synchronized boolean isBusy() {
-        return isClosed || !hasCapacity() || inFlight.await(Duration.ZERO) > 0;
+        return isClosed
+                || !hasCapacity()
+                || isWaitingForMemory
+                || inFlight.await(Duration.ZERO) > 0;
     }
 
     @Override
@@ -222,13 +226,39 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     }
 
     @Override
-    public synchronized boolean awaitCapacity(long timeoutNanos) throws InterruptedException {
-        if (!hasCapacity()) {
-            started.complete(null); // SUBACK is behind the backlog of the session
-            isResubscribing = false;
-            TimeUnit.NANOSECONDS.timedWait(this, timeoutNanos);
+    public synchronized boolean awaitCapacity(int bytes, long timeoutNanos)
+            throws InterruptedException {
+        if (tryReserve(bytes)) {
+            return true;
         }
-        return hasCapacity();
+        started.complete(null); // SUBACK is behind the backlog of the session
+        isResubscribing = false;
+        TimeUnit.NANOSECONDS.timedWait(this, timeoutNanos);
+        return tryReserve(bytes);
+    }
+
+    /** Reserves twice the size, because the payload is copied out of the packet. */
+    private boolean tryReserve(int bytes) {
+        isWaitingForMemory =
+                !isClosed
+                        && !(hasCapacity()
+                                && handler.tryReserve(2L * bytes, this::onMemoryAvailable));
+        return !isWaitingForMemory;
+    }
+
+    private synchronized void onMemoryAvailable() {
+        notifyAll();
+    }
+
+    @Override
+    public boolean isDiscarding() {
+        return isClosed;
+    }
+
+    @Override
+    public synchronized void onMessageAbandoned() {
+        isWaitingForMemory = false;
+        handler.tryReserve(0, this::onMemoryAvailable);
     }
 
     /** A closed source keeps reading, so that unread data does not reset the connection. */
@@ -243,6 +273,7 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
             if (isClosed) {
                 onNotAccepted(message);
             } else if (isFromObsoleteFilter(message.topic())) {
+                onMessageAbandoned();
                 receivedCount.incrementAndGet();
                 handler.reportLoss(
                         1, "discarded MQTT messages of topics that the mapping no longer lists");

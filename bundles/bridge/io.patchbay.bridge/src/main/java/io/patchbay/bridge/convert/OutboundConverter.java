@@ -259,7 +259,10 @@ public final class OutboundConverter {
         fields.put("topic", event.topic());
         fields.put("publication_id", event.publication());
         fields.put("details", event.details().asMap());
-        DecodedPayload payload = LosslessDecoder.decode(event.payload(), budget, this::reader);
+        boolean isLarge = event.payload().heapSize() > PayloadEncoding.Document.MAX_REUSE_BYTES;
+        DecodedPayload payload =
+                LosslessDecoder.decode(
+                        event.payload(), budget, isLarge ? Format::newReader : this::reader);
         fields.put("args", payload.args());
         fields.put("kwargs", payload.kwargs());
         fields.put("ingestion_timestamp", event.timestamp());

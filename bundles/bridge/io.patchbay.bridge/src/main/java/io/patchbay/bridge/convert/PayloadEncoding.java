@@ -87,10 +87,13 @@ public interface PayloadEncoding {
 
     /** Encodes a value as one document of a serialization format. */
     final class Document implements PayloadEncoding {
+        /** A writer or reader is replaced after a larger value, because it keeps its buffer. */
+        static final int MAX_REUSE_BYTES = 4096;
+
         private final Format format;
         private final String contentType;
-        private final ValueWriter writer;
-        private final ValueReader reader;
+        private ValueWriter writer;
+        private ValueReader reader;
 
         Document(Format format) {
             this.format = format;
@@ -107,11 +110,15 @@ public interface PayloadEncoding {
         @Override
         public byte[] write(String topic, @Nullable Object value) throws ConversionException {
             requireExactNumbers(format.name(), value);
-            writer.reset();
-            writer.write(value);
-            byte[] bytes = Arrays.copyOf(writer.buffer(), writer.length());
-            writer.reset(); // releases a large buffer
-            return bytes;
+            try {
+                writer.write(value);
+                return Arrays.copyOf(writer.buffer(), writer.length());
+            } finally {
+                writer.reset();
+                if (writer.buffer().length > MAX_REUSE_BYTES) {
+                    writer = format.newWriter();
+                }
+            }
         }
 
         @Override
@@ -123,6 +130,9 @@ public interface PayloadEncoding {
                 return LosslessDecoder.decode(format, reader, bytes, budget);
             } finally {
                 reader.reset(new byte[0], 0, 0); // releases the record
+                if (bytes.length > MAX_REUSE_BYTES) {
+                    reader = format.newReader();
+                }
             }
         }
     }

@@ -1,7 +1,9 @@
 package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.Source;
+import io.patchbay.bridge.support.BridgeThreads;
 import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Counts the records that a source has delivered and that have no result yet, and pauses the source
@@ -22,6 +25,9 @@ final class InboundBuffer {
     private final BufferAccount memory = new BufferAccount("an inbound mapping");
     private final Queue<PendingRecord> arrivals = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isSignaling = new AtomicBoolean();
+    private final TurnQueue.Turn turn = TurnQueue.INBOUND.newTurn(this::notifyAvailable);
+    private final AtomicReference<@Nullable Runnable> refused = new AtomicReference<>();
+    private long reservedBytes;
     private int count;
     private volatile @Nullable Source source;
     private volatile boolean isSourcePaused;
@@ -39,6 +45,40 @@ final class InboundBuffer {
         return arrivals;
     }
 
+    /** See {@link io.patchbay.api.bridge.RecordHandler#tryReserve}. */
+    synchronized boolean tryReserve(long bytes, Runnable onAvailable) {
+        memory.add(-reservedBytes);
+        reservedBytes = 0;
+        if (bytes == 0 || isClosed) {
+            turn.stopWaiting();
+            return !isClosed;
+        }
+        refused.set(onAvailable); // first, because the turn can come at any time
+        if (!memory.tryAdd(bytes, turn, false)) {
+            return false;
+        }
+        refused.set(null);
+        reservedBytes = bytes;
+        return true;
+    }
+
+    /** Uses another thread, because the caller may hold the lock of another source. */
+    private void notifyAvailable() {
+        Runnable onAvailable = refused.getAndSet(null);
+        if (onAvailable != null) {
+            BridgeThreads.execute("bridge-memory", onAvailable);
+        }
+    }
+
+    /** Returns whether the source waits for memory for its next record. */
+    boolean isRefusing() {
+        return refused.get() != null;
+    }
+
+    TurnQueue.Turn turn() {
+        return turn;
+    }
+
     /** Adds a record, or returns false if the buffer is closed. */
     boolean add(PendingRecord record) {
         synchronized (this) {
@@ -46,7 +86,9 @@ final class InboundBuffer {
                 return false;
             }
             count++;
-            charge(record.memoryBytes);
+            long unreserved = record.memoryBytes - reservedBytes;
+            reservedBytes = 0;
+            charge(unreserved);
             arrivals.add(record);
         }
         signalSource();
@@ -61,6 +103,7 @@ final class InboundBuffer {
                 notifyAll();
             }
         }
+        notifyAvailable();
         signalSource();
     }
 
@@ -68,9 +111,11 @@ final class InboundBuffer {
         memory.add(bytes);
         long highWaterMark = memory.capacity(MAX_BYTES);
         long lowWaterMark = highWaterMark / 2;
-        if (memory.bytes() >= highWaterMark) {
+        // Without the reservation, whose record a paused source might never deliver.
+        long held = memory.bytes() - reservedBytes;
+        if (held >= highWaterMark) {
             isFull = true;
-        } else if (memory.bytes() < lowWaterMark) {
+        } else if (held < lowWaterMark) {
             isFull = false;
         }
     }
@@ -112,6 +157,7 @@ final class InboundBuffer {
     void close() {
         synchronized (this) {
             isClosed = true;
+            tryReserve(0, () -> {});
         }
         signalSource();
     }

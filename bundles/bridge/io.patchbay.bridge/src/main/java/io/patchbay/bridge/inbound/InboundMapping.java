@@ -280,6 +280,13 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
             if (publisher.hasFailed()) {
                 throw new IllegalStateException(publisher.currentError());
             }
+            String cause = publisher.yieldCause();
+            if (!cause.isEmpty()) {
+                throw new ConnectorException(
+                        cause
+                                + "; leaving the record with the broker, because other mappings are waiting for memory",
+                        null);
+            }
         }
     }
 
@@ -308,8 +315,10 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
 
     @Override
     protected String partialInputError() {
-        return activeSources.stream()
-                .flatMap(source -> source.partialError().stream())
+        return Stream.concat(
+                        activeSources.stream().flatMap(source -> source.partialError().stream()),
+                        activePublishers.stream().map(InboundPublisher::memoryError))
+                .filter(error -> !error.isEmpty())
                 .findFirst()
                 .orElse("");
     }

@@ -21,6 +21,7 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.bridge.support.SerialTask;
+import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.log.LogThrottle;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ValueReader;
@@ -142,7 +143,9 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
         @Override
         public boolean isBufferFull() {
-            return buffer.isFull() && !buffer.isClosed() && arrivals.isEmpty();
+            return (buffer.isFull() || buffer.isRefusing())
+                    && !buffer.isClosed()
+                    && arrivals.isEmpty();
         }
 
         @Override
@@ -242,6 +245,27 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     @Override
     public boolean isFull() {
         return buffer.isFull();
+    }
+
+    @Override
+    public boolean tryReserve(long bytes, Runnable onAvailable) {
+        return buffer.tryReserve(bytes, onAvailable);
+    }
+
+    /** Describes a lasting wait for memory, or returns an empty string. */
+    String memoryError() {
+        return buffer.turn().currentError();
+    }
+
+    /** Returns why a record is stuck while others wait for its memory, or an empty string. */
+    String yieldCause() {
+        if (!buffer.turn().isHeld()
+                || !TurnQueue.INBOUND.hasWaiters()
+                || !isRoutingReady.getAsBoolean()) {
+            return "";
+        }
+        Stall stall = stall();
+        return stall != null ? stall.description() : pauseCause;
     }
 
     private long step() {

@@ -113,12 +113,19 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
     }
 
     @Override
+    public boolean tryReserve(long bytes, Runnable onAvailable) {
+        return publisher.tryReserve(bytes, onAvailable);
+    }
+
+    @Override
     public boolean answersRequests() {
         return true;
     }
 
     @Override
     public CompletionStage<Void> request(BridgeRecord record, Responder responder) {
+        publisher.tryReserve(0, () -> {}); // requests have their own buffer
+
         if (publisher.isClosed()) {
             return stopped();
         }
@@ -138,7 +145,9 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
     }
 
     private synchronized boolean admit(Exchange exchange) {
-        if (pending.size() >= replies.maxPending() || memory.isFull(InboundBuffer.MAX_BYTES)) {
+        if (pending.size() >= replies.maxPending()
+                || memory.isFull(InboundBuffer.MAX_BYTES)
+                || memory.isExhausted(BufferAccount.sizeOf(exchange.record))) {
             return false;
         }
         pending.add(exchange);
@@ -154,7 +163,9 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
     }
 
     private synchronized boolean admitResponse(Exchange exchange, long bytes) {
-        if (exchange.outcome.isDone() || responses.isFull(MAX_RESPONSE_BYTES)) {
+        if (exchange.outcome.isDone()
+                || responses.isFull(MAX_RESPONSE_BYTES)
+                || responses.isExhausted(bytes)) {
             return false;
         }
         exchange.responseBytes = bytes;

@@ -5,8 +5,10 @@ import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.SerialTask;
+import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeLimitException;
@@ -34,6 +36,7 @@ final class DeadLetterForwarder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterForwarder.class);
     private static final String HEADER_PREFIX = "x-dead-letter-";
     private static final int BATCH_SIZE = 500;
+    private static final int OVERHEAD_BYTES = 1024;
     private static final long POLL_MILLIS = 200;
     private static final long STOP_TIMEOUT_MILLIS = 2000;
 
@@ -42,6 +45,8 @@ final class DeadLetterForwarder implements AutoCloseable {
     private final String topic;
     private final SerialTask task;
     private final Runnable listener;
+    private final BufferAccount memory = new BufferAccount("the dead letters being forwarded");
+    private final TurnQueue.Turn turn;
     private volatile boolean isClosed;
     private volatile String currentError = "";
 
@@ -59,6 +64,7 @@ final class DeadLetterForwarder implements AutoCloseable {
         this.topic = topic;
         this.task = new SerialTask("bridge-dead-letters-" + mapping.spec().name(), this::step);
         this.listener = task::wake;
+        this.turn = TurnQueue.OUTBOUND.newTurn(listener);
     }
 
     /** Starts a forwarder, or returns {@code null} if the mapping has no dead-letter topic. */
@@ -88,7 +94,13 @@ final class DeadLetterForwarder implements AutoCloseable {
         return backoffNanos > 0 ? backoffNanos : forward();
     }
 
+    /** Reserves memory for a dead letter, its record and the headers of that. */
+    private boolean tryReserve(long bytes) {
+        return memory.tryAdd(2 * bytes + OVERHEAD_BYTES, turn, false);
+    }
+
     private void closeSink() {
+        turn.stopWaiting();
         if (openSink != null) {
             openSink.close();
             openSink = null;
@@ -99,6 +111,7 @@ final class DeadLetterForwarder implements AutoCloseable {
     private long forward() {
         try {
             if (!mapping.deadLetters.hasEntryAfter(position)) {
+                turn.stopWaiting();
                 currentError = "";
                 return SerialTask.UNTIL_WOKEN;
             }
@@ -126,12 +139,14 @@ final class DeadLetterForwarder implements AutoCloseable {
             currentError = error;
             retryAtNanos = System.nanoTime() + Backoff.RECONNECT.jitteredDelayNanos(++failures);
             return 0;
+        } finally {
+            memory.add(-memory.bytes());
         }
     }
 
     /** Returns whether there were dead letters to forward. */
     private boolean forwardBatch(SupervisedSink sink, int batchSize) throws Exception {
-        List<DeadLetter> batch = mapping.deadLetters.list(position, batchSize);
+        List<DeadLetter> batch = mapping.deadLetters.list(position, batchSize, this::tryReserve);
         if (batch.isEmpty()) {
             return false;
         }

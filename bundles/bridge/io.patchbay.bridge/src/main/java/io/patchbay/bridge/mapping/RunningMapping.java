@@ -11,6 +11,7 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.SerializerUnavailableException;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SerialTask;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +61,7 @@ public abstract class RunningMapping implements AutoCloseable {
     private final boolean ownsDeadLetters;
     private final HealthMonitor healthMonitor;
     private final SerialTask task;
+    private final AtomicInteger chargedShards = new AtomicInteger();
     private final Runnable linkListener = this::wake;
     private final ConverterRegistry.Scope converters;
     private volatile MappingSpec spec;
@@ -125,6 +128,8 @@ public abstract class RunningMapping implements AutoCloseable {
         if (ownsDeadLetters && runsOnEveryNode()) {
             deadLetterReplication = context.replicator().replicate(dataId, deadLetters);
         }
+        chargedShards.set(spec.shards());
+        BridgeMemory.addShards(spec.shards());
         link.addListener(linkListener);
         task.start();
     }
@@ -579,6 +584,7 @@ public abstract class RunningMapping implements AutoCloseable {
     public final void close(long timeoutMillis) {
         beforeStop();
         isClosed = true;
+        BridgeMemory.addShards(-chargedShards.getAndSet(0));
         link.removeListener(linkListener);
         wake();
         try {

@@ -32,6 +32,7 @@ final class DeadLetterBatch {
         entries.add(entry);
         bytes += entry.event().memoryBytes() + event.length();
         pending.add(DeadLetter.of(cause, Arrays.copyOf(event.array(), event.length())));
+        codec.trim();
     }
 
     /** Returns the size of the uncommitted dead letters. */

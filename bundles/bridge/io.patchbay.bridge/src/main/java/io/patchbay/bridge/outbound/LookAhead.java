@@ -8,6 +8,8 @@ import io.patchbay.bridge.delivery.DeliveryWindow;
 import io.patchbay.bridge.delivery.DeliveryWindow.ProbeAdvice;
 import io.patchbay.bridge.delivery.OrderingKey;
 import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.support.BufferAccount;
+import io.patchbay.bridge.support.TurnQueue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +29,13 @@ final class LookAhead {
     private final DeliveryWindow<?> window;
     private final Function<BridgeRecord, CompletionStage<SendResult>> sender;
     private final Runnable onResult;
+    private final BufferAccount memory = new BufferAccount("the probe of an outbound mapping");
+    private final TurnQueue.Turn turn;
 
-    /** The last event that was tried or skipped, and the number of such events. */
-    private Outbox.@Nullable Entry position;
+    /**
+     * The position after the last event that was tried or skipped, and the number of such events.
+     */
+    private long position;
 
     private long distance;
     private @Nullable Probe probe;
@@ -47,6 +53,7 @@ final class LookAhead {
         this.window = window;
         this.sender = sender;
         this.onResult = onResult;
+        this.turn = TurnQueue.OUTBOUND.newTurn(onResult);
     }
 
     boolean isIdle() {
@@ -55,9 +62,31 @@ final class LookAhead {
 
     /** Takes one step if the window asks for it, and returns whether it did. */
     boolean poll() throws IOException {
+        try {
+            return step();
+        } finally {
+            if (probe == null) {
+                releaseMemory();
+            }
+        }
+    }
+
+    /** Does not wait for a turn, because the next round tries again. */
+    private boolean tryReserve(long eventBytes) {
+        releaseMemory();
+        boolean isReserved = memory.tryAdd(PendingEvent.estimateBytes(eventBytes), turn, false);
+        turn.stopWaiting();
+        return isReserved;
+    }
+
+    void releaseMemory() {
+        memory.add(-memory.bytes());
+    }
+
+    private boolean step() throws IOException {
         Probe sent = probe;
         if (sent == null) {
-            if (position != null && !window.isFull()) {
+            if (position != 0 && !window.isFull()) {
                 restart();
             }
             return window.isLookingAhead() && tryNext();
@@ -79,7 +108,7 @@ final class LookAhead {
     }
 
     private boolean tryNext() throws IOException {
-        Outbox.Entry entry = outbox.peek(position);
+        Outbox.Entry entry = outbox.peek(position, this::tryReserve);
         if (entry == null) {
             restart(); // the events may have failed in an outage
             window.endLookAhead();
@@ -106,12 +135,12 @@ final class LookAhead {
     }
 
     private void pass(Outbox.Entry entry) {
-        position = entry;
+        position = entry.end();
         distance++;
     }
 
     private void restart() {
-        position = null;
+        position = 0;
         distance = 0;
     }
 }

@@ -20,6 +20,7 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
@@ -232,13 +233,17 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     }
 
     private Outbox openOutbox() throws IOException {
-        return spec().delivery().isAtLeastOnce()
-                ? new DurableOutbox(
-                        queueDirectory(),
-                        spec().dataOwner(DataOwner.Kind.QUEUE),
-                        context.formats(),
-                        stats)
-                : new MemoryOutbox();
+        if (!spec().delivery().isAtLeastOnce()) {
+            return new MemoryOutbox();
+        }
+        BridgeMemory.Lease buffers = BridgeMemory.awaitScanBuffers();
+        try (buffers) {
+            return new DurableOutbox(
+                    queueDirectory(),
+                    spec().dataOwner(DataOwner.Kind.QUEUE),
+                    context.formats(),
+                    stats);
+        }
     }
 
     private Path queueDirectory() {
@@ -257,7 +262,9 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     @Override
     protected String partialInputError() {
-        return subscription.writer().overflowError();
+        String overflow = subscription.writer().overflowError();
+        OutboxDispatcher dispatcher = activeDispatcher;
+        return overflow.isEmpty() && dispatcher != null ? dispatcher.memoryError() : overflow;
     }
 
     @Override

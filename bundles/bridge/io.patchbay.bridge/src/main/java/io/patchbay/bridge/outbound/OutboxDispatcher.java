@@ -10,11 +10,13 @@ import io.patchbay.bridge.delivery.Delivery;
 import io.patchbay.bridge.delivery.DeliveryWindow;
 import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SerialTask;
+import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.InvalidOptionException;
 
@@ -52,6 +54,10 @@ final class OutboxDispatcher {
 
     private static final long IDLE_NANOS = 1_000_000_000;
     private static final long EMPTY_NANOS = 3_500_000_000L;
+
+    /** How long a mapping keeps failing before it gives up its memory to those that wait. */
+    private static final long YIELD_NANOS = 1_000_000_000;
+
     private static final long DRAIN_TIMEOUT_NANOS = 3_000_000_000L;
 
     private final Runnable onWork;
@@ -62,8 +68,10 @@ final class OutboxDispatcher {
     private final MappingStats stats;
     private final DeadLetterBatch deadLetterBatch;
     private final long maxQueueBytes;
-    private final DeliveryWindow<PendingEvent> window;
-    private final LookAhead lookAhead;
+    private final boolean isPipelined;
+    private final TurnQueue.Turn turn;
+    private volatile DeliveryWindow<PendingEvent> window;
+    private LookAhead lookAhead;
     private final Queue<SendCompletion> completions = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread drainingThread;
 
@@ -79,6 +87,22 @@ final class OutboxDispatcher {
 
     private volatile @Nullable Stall conversionStall;
     private boolean needsFlush;
+
+    /** The memory for the event that is being read or converted. */
+    private long reservedBytes;
+
+    /** The memory of the events in {@link #deadLetterBatch}. */
+    private long deadLetterBytes;
+
+    private boolean isMemoryRefused;
+
+    /** The first failure since the last progress, and its time. */
+    private SendResult.@Nullable Failure firstFailure;
+
+    private long firstFailureNanos;
+
+    /** Why the window was given up. Set until there is progress again. */
+    private volatile @Nullable Stall yieldedStall;
 
     /** The total size of the events that this dispatcher has finished. */
     private long finishedBytes;
@@ -96,6 +120,8 @@ final class OutboxDispatcher {
 
         @Override
         public void onDeadLetter(PendingEvent event, String cause) {
+            memory.add(event.memoryBytes);
+            deadLetterBytes += event.memoryBytes;
             release(event);
             deadLetterBatch.add(event.entry, cause);
         }
@@ -116,7 +142,7 @@ final class OutboxDispatcher {
 
         @Override
         public boolean isBufferFull() {
-            return memory.isFull(MAX_BUFFERED_BYTES);
+            return isMemoryRefused || memory.isFull(MAX_BUFFERED_BYTES);
         }
 
         @Override
@@ -158,13 +184,11 @@ final class OutboxDispatcher {
         this.stats = stats;
         this.deadLetterBatch = deadLetterBatch;
         this.maxQueueBytes = maxQueueBytes;
+        this.isPipelined = sink.supportsPipelining();
+        this.turn = TurnQueue.OUTBOUND.newTurn(onWork);
         this.window =
                 new DeliveryWindow<>(
-                        new WindowOwner(),
-                        policy,
-                        sink.supportsPipelining(),
-                        stats,
-                        System::nanoTime);
+                        new WindowOwner(), policy, isPipelined, stats, System::nanoTime);
         this.lookAhead = new LookAhead(outbox, converter, window, this::send, this::wake);
     }
 
@@ -176,7 +200,13 @@ final class OutboxDispatcher {
     /** Returns what is not being delivered, or {@code null} if data flows. */
     @Nullable Stall stall() {
         Stall stall = conversionStall;
-        return stall != null ? stall : window.stall();
+        stall = stall != null ? stall : window.stall();
+        return stall != null || outbox.size() == 0 ? stall : yieldedStall;
+    }
+
+    /** Describes a lasting wait for memory, or returns an empty string. Thread-safe. */
+    String memoryError() {
+        return turn.currentError();
     }
 
     private void wake() {
@@ -191,17 +221,87 @@ final class OutboxDispatcher {
 
     /** Does the work that is due, and returns the nanoseconds until it must be called again. */
     long poll() throws IOException {
-        boolean isBusy = processCompletions() | sendBatch() | lookAhead.poll();
+        boolean isBusy = processCompletions();
+        SendResult.Failure yieldCause = mustYield() ? firstFailure : null;
+        if (yieldCause == null) {
+            isBusy |= sendBatch();
+        }
+        if (yieldCause == null || !lookAhead.isIdle()) {
+            isBusy |= lookAhead.poll();
+        }
         if (needsFlush) {
             needsFlush = false;
             sink.flush();
         }
         deadLetterBatch.commit(stats);
+        memory.add(-deadLetterBytes);
+        deadLetterBytes = 0;
         outbox.checkpoint();
+        if (yieldCause != null) {
+            if (!isIdle()) {
+                return IDLE_NANOS;
+            }
+            yieldMemory(yieldCause);
+            return 0;
+        }
         if (isBusy && window.inFlight() >= LINGER_THRESHOLD) {
             LockSupport.parkNanos(this, LINGER_NANOS);
         }
         return isBusy ? 0 : idleNanos();
+    }
+
+    private boolean mustYield() {
+        return firstFailure != null
+                && policy.isAtLeastOnce()
+                && System.nanoTime() - firstFailureNanos > YIELD_NANOS
+                && (turn.isHeld() || memory.bytes() > 2 * BridgeMemory.guaranteedBytes())
+                && TurnQueue.OUTBOUND.hasWaiters();
+    }
+
+    /** Forgets the events in memory, which are read from the queue again. */
+    private void yieldMemory(SendResult.Failure cause) throws IOException {
+        Stall stall = window.stall();
+        releaseAll();
+        outbox.rewind();
+        yieldedStall = stall != null ? stall : new Stall(cause.cause(), false);
+        window =
+                new DeliveryWindow<>(
+                        new WindowOwner(), policy, isPipelined, stats, System::nanoTime);
+        window.distrust(); // the count of rejections must not start again
+        lookAhead = new LookAhead(outbox, converter, window, this::send, this::wake);
+    }
+
+    private void releaseAll() {
+        window.close().forEach(PendingEvent::endSpan);
+        lookAhead.releaseMemory();
+        turn.stopWaiting();
+        memory.add(-memory.bytes());
+        reservedBytes = 0;
+        isMemoryRefused = false;
+        unconverted = null;
+        conversionStall = null;
+        firstFailure = null;
+    }
+
+    private void onFailure(SendResult.Failure failure) {
+        if (firstFailure == null) {
+            firstFailure = failure;
+            firstFailureNanos = System.nanoTime();
+        }
+    }
+
+    private boolean tryReserve(long eventBytes) {
+        releaseReservation();
+        long bytes = PendingEvent.estimateBytes(eventBytes);
+        boolean isRestricted = yieldedStall != null && TurnQueue.OUTBOUND.hasWaiters();
+        isMemoryRefused = !memory.tryAdd(bytes, turn, isRestricted);
+        reservedBytes = isMemoryRefused ? 0 : bytes;
+        return !isMemoryRefused;
+    }
+
+    private void releaseReservation() {
+        memory.add(-reservedBytes);
+        reservedBytes = 0;
     }
 
     private long idleNanos() {
@@ -217,6 +317,17 @@ final class OutboxDispatcher {
     /** Stops sending and waits up to three seconds for in-flight records. */
     void drain() throws IOException {
         window.stopRetries();
+        try {
+            awaitResults();
+        } finally {
+            releaseAll();
+        }
+        deadLetterBatch.commit(stats);
+        outbox.checkpoint();
+    }
+
+    private void awaitResults() {
+        turn.stopWaiting();
         drainingThread = Thread.currentThread();
         long deadline = System.nanoTime() + DRAIN_TIMEOUT_NANOS;
         while (window.inFlight() > 0 && System.nanoTime() < deadline) {
@@ -227,9 +338,6 @@ final class OutboxDispatcher {
         }
         drainingThread = null;
         processCompletions();
-        window.close().forEach(this::release);
-        deadLetterBatch.commit(stats);
-        outbox.checkpoint();
     }
 
     /** Sends the events that are due, and reads further ones. Returns whether there were any. */
@@ -253,18 +361,24 @@ final class OutboxDispatcher {
 
     /** Moves the next entry into the window. Returns false if that is not possible now. */
     private boolean read() throws IOException {
+        isMemoryRefused = false;
         Outbox.Entry entry = unconverted;
         if (entry == null ? window.isFull() : System.nanoTime() - conversionRetryNanos < 0) {
             return false;
         }
-        entry = entry == null ? outbox.next() : entry;
+        entry = entry == null ? outbox.next(this::tryReserve) : entry;
         if (entry == null) {
+            releaseReservation();
+            if (!isMemoryRefused) {
+                turn.stopWaiting();
+            }
             return false;
         }
         try {
             if (!entry.isAcknowledged()) {
                 convert(entry);
             }
+            releaseReservation();
             if (unconverted != null) {
                 unconverted = null;
                 conversionAttempts = 0;
@@ -276,6 +390,7 @@ final class OutboxDispatcher {
             stats.retried.increment();
             conversionStall = conversionAttempts == 0 ? null : new Stall(cause, false);
             unconverted = entry;
+            onFailure(SendResult.retry(cause));
             conversionRetryNanos =
                     System.nanoTime() + policy.backoff().jitteredDelayNanos(++conversionAttempts);
         }
@@ -312,6 +427,7 @@ final class OutboxDispatcher {
             window.remove(delivery);
             acknowledge(event, stats.droppedExpired);
         } else if (event.record == null) {
+            onFailure(SendResult.rejected(event.conversionError));
             window.fail(delivery, SendResult.rejected(event.conversionError));
         } else {
             send(event.record)
@@ -348,6 +464,7 @@ final class OutboxDispatcher {
         while ((completion = completions.poll()) != null) {
             madeProgress = true;
             if (completion.result instanceof SendResult.Failure failure) {
+                onFailure(failure);
                 window.fail(completion.delivery, failure);
             } else {
                 window.succeed(completion.delivery);
@@ -364,6 +481,10 @@ final class OutboxDispatcher {
     }
 
     private void release(PendingEvent event) {
+        firstFailure = null;
+        if (yieldedStall != null) {
+            yieldedStall = null;
+        }
         event.endSpan();
         finishedBytes += event.entry.event().memoryBytes();
         memory.add(-event.memoryBytes);

@@ -2,9 +2,11 @@ package io.patchbay.bridge.outbound;
 
 import io.patchbay.bridge.outbound.OutboxWriter.Batch;
 import io.patchbay.bridge.outbound.OutboxWriter.QueueLimits;
+import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
+import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.disk.Disk;
@@ -229,7 +231,9 @@ final class OutboxWorker implements AutoCloseable {
      * batch is kept and any other is rejected.
      */
     private void write(Batch batch, boolean isInbound) {
-        try {
+        BridgeMemory.Lease buffers =
+                BridgeMemory.awaitWriteBuffers(outbox instanceof DurableOutbox ? batch.bytes : 0);
+        try (buffers) {
             boolean hasCapacity = ensureCapacity(batch);
             Disk.Lease space = hasCapacity ? reserveSpace(batch) : null;
             if (space != null) {
@@ -298,7 +302,7 @@ final class OutboxWorker implements AutoCloseable {
                 }
             }
         }
-        return true;
+        return batch.bytes <= maxBytes || outbox.acceptsOversized(batch.bytes);
     }
 
     private boolean dropOldestIfExpired() throws IOException {

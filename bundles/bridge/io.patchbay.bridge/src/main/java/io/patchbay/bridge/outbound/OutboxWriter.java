@@ -5,7 +5,6 @@ import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
-import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.spi.session.EventTaps;
@@ -50,7 +49,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     private final String name;
     private final String topic;
     private final MappingStats stats;
-    private final BufferAccount memory = new BufferAccount("the unwritten events of a mapping");
+    private final UnwrittenEvents memory = UnwrittenEvents.SHARED;
     private Batch pendingBatch = new Batch();
     private Batch inboundBatch = new Batch();
 
@@ -159,7 +158,9 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             QueuedEvent event, long bytes, boolean isInbound) {
         Batch batch = isInbound ? inboundBatch : pendingBatch;
         stats.received.increment();
-        if (isClosed || batch.bytes > MAX_PENDING_BYTES) {
+        if (isClosed
+                || batch.bytes > MAX_PENDING_BYTES
+                || (!isInbound && !memory.tryAdd(event, bytes, batch.bytes))) {
             if (!isClosed) {
                 onOverflow("refusing events: too many are waiting to be written to the queue");
             }
@@ -169,7 +170,9 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         }
         batch.events.add(event);
         batch.bytes += bytes;
-        memory.add(bytes);
+        if (isInbound) {
+            memory.add(event, bytes); // limited by the buffer of the inbound mapping
+        }
         unwrittenEvents++;
         if (batch.events.size() == 1) {
             if (worker != null && !isInbound) {
@@ -248,7 +251,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     synchronized int release(Batch batch) {
         int count = batch.events.size();
         unwrittenEvents -= count;
-        memory.add(-batch.bytes);
+        memory.remove(batch.events);
         batch.events = List.of();
         batch.bytes = 0;
         if (batch == heldBatch) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** An event that has been read from the outbox and has no result yet. Not thread-safe. */
 final class PendingEvent {
     private static final int SPAN_BYTES = 1024;
+    private static final int OVERHEAD_BYTES = 1024;
     private static final int CONVERSION_ERROR_BYTES = 1024;
 
     /** The key of the events that have no record, and hence no key of their own. */
@@ -53,6 +54,11 @@ final class PendingEvent {
         this.conversionError = conversionError;
         this.memoryBytes = entry.event().memoryBytes() + CONVERSION_ERROR_BYTES;
         this.finishedBytesAtRead = finishedBytesAtRead;
+    }
+
+    /** Estimates {@link #memoryBytes} from the stored size of an event. */
+    static long estimateBytes(long eventBytes) {
+        return 2 * eventBytes + OVERHEAD_BYTES;
     }
 
     OrderingKey key() {

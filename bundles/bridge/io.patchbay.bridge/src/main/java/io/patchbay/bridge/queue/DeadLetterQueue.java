@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +24,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * The persistent dead-letter queue of a mapping. The oldest entries are evicted when the size limit
@@ -38,6 +42,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
 
     private static final int MAX_UNCOMMITTED_BYTES = 4 << 20;
     private static final int MAX_CAUSE_LENGTH = 4096;
+    private static final int READ_BUFFER_BYTES = 8 << 10;
 
     /** The size at which {@link #list} ends a page early. */
     private static final long MAX_PAGE_BYTES = MemoryPolicy.DEAD_LETTER_PAGE.bytes();
@@ -53,12 +58,10 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     private boolean hasFailed;
     private boolean isClosed;
 
-    /** Maps each entry's start position in the journal, which is its ID, to its end position. */
-    private final TreeMap<Long, Long> index = new TreeMap<>();
+    /** The ID of an entry is its start position in the journal. */
+    private final DeadLetterIndex index = new DeadLetterIndex();
 
     // The statistics are read without the lock, which is held during I/O.
-    private volatile long bytes;
-    private volatile int entryCount;
     private volatile long dropped;
 
     /** The value of {@link Journal#holesFound} that the index reflects, or -1 after a repair. */
@@ -85,16 +88,15 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
             return;
         }
         index.clear();
-        bytes = 0;
-        entryCount = 0;
+
         try (var reader = new JournalReader(journal, journal.start())) {
             for (byte[] record = reader.next(); record != null; record = reader.next()) {
                 if (isDeadLetter(record)) {
-                    addToIndex(
+                    index.add(
                             JournalRecord.endingAt(reader.position(), record).position(),
                             reader.position());
                 }
-                removedIds(record).forEach(this::removeFromIndex);
+                find(removedIds(record)).forEach(this::removeFromIndex);
             }
         }
         indexedHoles = journal.holesFound();
@@ -111,8 +113,8 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     }
 
     /** Returns whether there is a dead letter with a greater ID. */
-    public synchronized boolean hasEntryAfter(long id) {
-        return index.higherKey(id) != null;
+    public synchronized boolean hasEntryAfter(long id) throws IOException {
+        return positionAfter(id) < journal.end();
     }
 
     static boolean isDeadLetter(byte[] record) {
@@ -138,7 +140,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     @Override
     public synchronized void acknowledge(long position) throws IOException {
         if (!isClosed && position > journal.start()) {
-            List.copyOf(index.headMap(position).keySet()).forEach(this::removeFromIndex);
+            removeOldestWhile(id -> id < position);
             journal.deleteBefore(Math.min(position, journal.end()));
         }
     }
@@ -152,18 +154,76 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         return true;
     }
 
-    private synchronized void addToIndex(long start, long end) {
-        index.put(start, end);
-        entryCount = index.size();
-        bytes += end - start;
+    private void removeFromIndex(Range entry) {
+        index.remove(entry.start(), entry.end());
     }
 
-    private synchronized void removeFromIndex(long id) {
-        Long end = index.remove(id);
-        entryCount = index.size();
-        if (end != null) {
-            bytes -= end - id;
+    /** Returns the entries that have one of the IDs, in ascending order. */
+    private List<Range> find(Collection<Long> ids) throws IOException {
+        if (ids.isEmpty()) {
+            return List.of();
         }
+        var found = new ArrayList<Range>();
+        try (var reader = new JournalReader(journal, 0, READ_BUFFER_BYTES)) {
+            for (long id : ids.stream().filter(index::covers).sorted().toList()) {
+                reader.seek(id);
+                if (reader.position() == id && reader.nextIfValid() != null) {
+                    found.add(new Range(id, reader.position()));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Returns the start of a record from which all entries after an ID can be read. */
+    private long positionAfter(long id) throws IOException {
+        List<Range> found = find(List.of(id));
+        if (found.isEmpty()) {
+            return index.runStart(id);
+        }
+        long end = found.getFirst().end();
+        return Math.max(end, index.runStart(end));
+    }
+
+    /**
+     * Passes the entries after an ID to a visitor, until it or the admission of a size returns
+     * false.
+     */
+    private void scan(long after, LongPredicate admission, Predicate<JournalRecord> visitor)
+            throws IOException {
+        try (var reader = new JournalReader(journal, positionAfter(after), READ_BUFFER_BYTES)) {
+            while (reader.position() < journal.end() && admission.test(reader.peekLength())) {
+                byte[] content = reader.next();
+                if (content == null) {
+                    return;
+                }
+                var record = JournalRecord.endingAt(reader.position(), content);
+                if (record.position() > after
+                        && index.covers(record.position())
+                        && !visitor.test(record)) {
+                    return;
+                }
+                reader.seek(index.runStart(reader.position()));
+            }
+        }
+    }
+
+    /**
+     * Removes entries from the index while the condition holds for their ID. Returns their number.
+     */
+    private int removeOldestWhile(LongPredicate condition) throws IOException {
+        int before = index.size();
+        scan(
+                -1,
+                bytes -> true,
+                record -> {
+                    boolean isRemoved = condition.test(record.position());
+                    if (isRemoved) {
+                        index.remove(record.position(), record.end());
+                    }
+                    return isRemoved;
+                });
+        return before - index.size();
     }
 
     /**
@@ -195,12 +255,15 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     public synchronized List<JournalRecord> retainExisting(List<JournalRecord> records)
             throws IOException {
         refreshIndex();
-        return records.stream().filter(record -> index.containsKey(record.position())).toList();
+        return records.stream().filter(record -> index.covers(record.position())).toList();
     }
 
     /** Appends the records of another queue durably, or throws if that would evict an entry. */
     public synchronized void addWithoutEviction(List<JournalRecord> records) throws IOException {
-        if (bytes + records.stream().mapToLong(record -> record.end() - record.position()).sum()
+        if (index.bytes()
+                        + records.stream()
+                                .mapToLong(record -> record.end() - record.position())
+                                .sum()
                 > limitBytes) {
             throw new IOException("the dead-letter queue is full");
         }
@@ -244,11 +307,15 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
             }
         }
         commit();
-        added.forEach(this::addToIndex);
+        added.forEach(index::add);
         listeners.forEach(Runnable::run);
-        while (bytes > limitBytes) {
-            removeFromIndex(index.firstKey());
-            dropped++;
+        if (index.bytes() > limitBytes) {
+            int evicted = removeOldestWhile(id -> index.bytes() > limitBytes);
+            if (indexedHoles != journal.holesFound()) {
+                refreshIndex(); // the damaged entries have counted toward the limit
+                evicted = removeOldestWhile(id -> index.bytes() > limitBytes);
+            }
+            dropped += evicted;
         }
         deleteUnusedSegments();
     }
@@ -275,25 +342,25 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
      * Returns the dead letters after the given ID, oldest first. A page of large entries may have
      * fewer than the limit; only an empty page marks the end.
      */
-    public synchronized List<DeadLetter> list(long after, int limit) throws IOException {
+    public List<DeadLetter> list(long after, int limit) throws IOException {
+        return list(after, limit, bytes -> true);
+    }
+
+    /**
+     * Like {@link #list(long, int)}, but ends before the first entry whose size is not admitted.
+     */
+    public synchronized List<DeadLetter> list(long after, int limit, LongPredicate admission)
+            throws IOException {
         refreshIndex();
         var list = new ArrayList<DeadLetter>();
-        Long first = index.higherKey(after);
-        if (first == null) {
-            return list;
-        }
-        try (var reader = new JournalReader(journal, first)) {
-            long pageBytes = 0;
-            byte[] record = reader.next();
-            while (record != null && list.size() < limit && pageBytes < MAX_PAGE_BYTES) {
-                long id = reader.position() - record.length - Journal.HEADER_BYTES;
-                if (index.containsKey(id)) {
-                    list.add(decode(id, ByteBuffer.wrap(record)));
-                    pageBytes += record.length;
-                }
-                record = reader.next();
-            }
-        }
+        var pageBytes = new AtomicLong();
+        scan(
+                after,
+                bytes -> list.size() < limit && admission.test(bytes),
+                record -> {
+                    list.add(decode(record.position(), ByteBuffer.wrap(record.bytes())));
+                    return pageBytes.addAndGet(record.bytes().length) < MAX_PAGE_BYTES;
+                });
         refreshIndex();
         return list;
     }
@@ -307,9 +374,16 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         return new DeadLetter(id, time, new String(cause, UTF_8), content);
     }
 
-    /** Returns the IDs of all dead letters. */
+    /** Returns the IDs of all dead letters. Reads them from disk. */
     public synchronized List<Long> ids() {
-        return List.copyOf(index.keySet());
+        var ids = new ArrayList<Long>();
+        try {
+            scan(-1, bytes -> true, record -> ids.add(record.position()));
+            refreshIndex();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ids;
     }
 
     /**
@@ -318,18 +392,19 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
      * @return the number of entries removed
      */
     public synchronized int remove(Collection<Long> ids) throws IOException {
-        List<Long> existing = ids.stream().filter(index::containsKey).distinct().toList();
-        if (existing.isEmpty()) {
+        if (ids.isEmpty()) {
             return 0;
         }
         reopenIfFailed();
-        if (index.size() == existing.size()
-                && existing.stream().allMatch(index::containsKey)
-                && journal.holes().isEmpty()) {
+        List<Range> existing = find(ids);
+        if (existing.isEmpty()) {
+            return 0;
+        }
+        if (index.size() == existing.size() && journal.holes().isEmpty()) {
             journal.clear(); // frees the space without needing any for a removal record
         } else {
             var record = ByteBuffer.allocate(1 + existing.size() * Long.BYTES).put(TYPE_REMOVAL);
-            existing.forEach(record::putLong);
+            existing.forEach(entry -> record.putLong(entry.start()));
             journal.append(record.array(), record.capacity());
             commit();
         }
@@ -339,7 +414,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     }
 
     private void deleteUnusedSegments() throws IOException {
-        long position = index.isEmpty() ? journal.end() : index.firstKey();
+        long position = Math.min(journal.end(), index.runStart(0));
         Range hole = journal.holeAfter(0);
         if (hole != null && files.isAwaitingRepair()) {
             position = Math.min(position, hole.start());
@@ -351,11 +426,11 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
 
     /** Returns how much of the size limit is in use, from 0 to 100. */
     public long percentFull() {
-        return Math.min(100, 100 * bytes / limitBytes);
+        return Math.min(100, 100 * index.bytes() / limitBytes);
     }
 
     public int size() {
-        return entryCount;
+        return index.size();
     }
 
     /** Returns the number of entries evicted because of the size limit. */

@@ -24,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 /**
  * A journal-backed outbox that survives crashes. Events after the last checkpoint are sent again
@@ -36,7 +37,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private static final long SEGMENT_BYTES = 32L << 20;
 
     private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
-    private static final int PEEK_BUFFER_BYTES = 16 << 10;
+    private static final int READ_BUFFER_BYTES = 8 << 10;
 
     /** A shorter queue keeps up with its destination, and may exceed the share of its realm. */
     private static final int DRAINING_BYTES = 64 << 10;
@@ -44,10 +45,10 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private final Path directory;
     private final MappingStats stats;
     private final Journal journal;
-    private final JournalReader reader;
+    private JournalReader reader;
 
-    /** Entries that were already read and will be returned again, by end position. */
-    private final NavigableMap<Long, Entry> redeliveries = new TreeMap<>();
+    /** The damage that has been counted and is skipped after a rewind, from start to end. */
+    private final NavigableMap<Long, Long> lost = new TreeMap<>();
 
     private final FinishedRanges finished;
     private final EventCount count;
@@ -65,6 +66,11 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
 
     private Runnable capacityListener = () -> {};
     private boolean isClosed;
+
+    /** The position for which {@link #headTimestamp} was read. */
+    private long timestampPosition = -1;
+
+    private long headTimestamp;
 
     public DurableOutbox(Path directory, DataOwner owner, FormatLookup formats) throws IOException {
         this(directory, owner, formats, new MappingStats());
@@ -97,7 +103,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         this.finished = new FinishedRanges(directory);
         long unfinished = countRecords() - finished.restore(journal, files.id());
         this.count = new EventCount(journal, unfinished, stats);
-        this.reader = new JournalReader(journal, journal.start());
+        this.reader = new JournalReader(journal, journal.start(), READ_BUFFER_BYTES);
         advance();
     }
 
@@ -120,6 +126,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
                 journal.commit();
             }
         }
+        encoder.trim();
         journal.commit();
         synchronized (this) {
             count.onAdded(appended, journal.end());
@@ -231,11 +238,18 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
      * unfinished event.
      */
     private void advance() {
-        EventRange range = finished.containing(reader.position());
-        if (range != null) {
-            reader.seek(range.end());
-            sequence += range.events();
-        }
+        long from;
+        do {
+            from = reader.position();
+            EventRange range = finished.containing(reader.position());
+            if (range != null) {
+                reader.seek(range.end());
+                sequence += range.events();
+            }
+            if (!lost.isEmpty()) {
+                reader.seek(lost.getOrDefault(reader.position(), 0L));
+            }
+        } while (reader.position() > from);
         inFlight.skipTo(reader.position());
         count.onReaderAt(reader.position());
     }
@@ -262,6 +276,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
         files.markSkipped(List.of(new Range(position, hole.end())), hole.end());
         reader.seek(hole.end());
+        lost.put(position, hole.end());
         count.onHoleSkipped(position, hole.end());
         advance();
         return true;
@@ -276,15 +291,12 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     }
 
     @Override
-    public synchronized @Nullable Entry next() throws IOException {
-        while (!redeliveries.isEmpty()) {
-            Entry redelivery = redeliveries.pollFirstEntry().getValue();
-            if (!redelivery.isAcknowledged) {
-                return redelivery;
-            }
-        }
+    public synchronized @Nullable Entry next(LongPredicate admission) throws IOException {
         while (true) {
             if (undecodedRecord == null) {
+                if (reader.position() >= journal.end() || !admission.test(reader.peekLength())) {
+                    return null;
+                }
                 undecodedRecord = readRecord(Long.MAX_VALUE, true);
             }
             if (undecodedRecord == null) {
@@ -300,6 +312,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
                 advance();
                 return entry;
             }
+            lost.put(range.start(), range.end());
             advance();
             DamageReports.report(journal.owner(), directory, 0, "an event cannot be decoded");
             count.onLost(1);
@@ -313,16 +326,15 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     }
 
     @Override
-    public synchronized @Nullable Entry peek(@Nullable Entry previous) throws IOException {
-        long from = previous == null ? 0 : previous.end;
-        for (Entry entry : redeliveries.tailMap(from, false).values()) {
-            if (!entry.isAcknowledged) {
-                return new Entry(entry.id(), entry.end, Entry.PEEKED, entry.event());
-            }
-        }
+    public synchronized @Nullable Entry peek(long from, LongPredicate admission)
+            throws IOException {
         // Damaged records are passed over here. They are counted when next() reaches them.
         JournalReader ahead = peekReaderAt(Math.max(from, inFlight.tail()));
-        for (byte[] record = ahead.next(); record != null; record = ahead.next()) {
+        while (admission.test(ahead.peekLength())) {
+            byte[] record = ahead.next();
+            if (record == null) {
+                break;
+            }
             EventRange range = finished.containing(ahead.position() - 1);
             if (range != null) {
                 ahead.seek(range.end());
@@ -339,7 +351,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private JournalReader peekReaderAt(long position) throws IOException {
         if (peekReader == null || peekReader.position() > position) {
             closePeekReader();
-            peekReader = new JournalReader(journal, position, PEEK_BUFFER_BYTES);
+            peekReader = new JournalReader(journal, position, READ_BUFFER_BYTES);
         }
         peekReader.seek(position);
         return peekReader;
@@ -353,9 +365,16 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     }
 
     @Override
-    public synchronized int rewind() {
-        redeliveries.clear();
-        inFlight.unacknowledged().forEach(entry -> redeliveries.put(entry.end, entry));
+    public synchronized int rewind() throws IOException {
+        int undecoded = undecodedRecord == null ? 0 : 1;
+        Entry first = inFlight.first();
+        sequence = first == null ? sequence - undecoded : first.sequence() - 1;
+        undecodedRecord = null;
+        count.onRewound((long) inFlight.rewind() + undecoded);
+        JournalReader former = reader;
+        reader = new JournalReader(journal, inFlight.tail(), READ_BUFFER_BYTES);
+        former.close();
+        closePeekReader();
         return 0;
     }
 
@@ -376,6 +395,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     public synchronized void checkpoint() throws IOException {
         if (journal.start() != inFlight.head()) {
             finished.removeBefore(inFlight.head());
+            lost.headMap(inFlight.head()).clear();
             closePeekReader(); // an open file keeps its space
             journal.deleteBefore(inFlight.head());
             capacityListener.run();
@@ -437,15 +457,23 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
      */
     @Override
     public synchronized long oldestTimestamp() {
-        try {
-            Entry first = inFlight.oldestTimestamp() == 0 ? next() : null;
-            if (first != null) {
-                redeliveries.put(first.end, first);
-            }
-        } catch (IOException e) {
-            LOG.debug("Failed to read the timestamp of the oldest queued event", e);
+        if (!inFlight.isEmpty()) {
+            return inFlight.oldestTimestamp();
         }
-        return inFlight.oldestTimestamp();
+        if (timestampPosition != inFlight.head()) {
+            try (var head = new JournalReader(journal, inFlight.head(), READ_BUFFER_BYTES)) {
+                byte[] record = head.next();
+                if (record == null || record.length < Long.BYTES) {
+                    return 0;
+                }
+                headTimestamp = QueuedEventCodec.timestampOf(record);
+                timestampPosition = inFlight.head();
+            } catch (IOException e) {
+                LOG.debug("Failed to read the timestamp of the oldest queued event", e);
+                return 0;
+            }
+        }
+        return headTimestamp;
     }
 
     @Override
@@ -457,8 +485,9 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     public synchronized void close() throws IOException {
         // A mapping that is slow to stop is interrupted, which would make the writes fail.
         boolean wasInterrupted = Thread.interrupted();
+        JournalReader last = reader;
         try (files;
-                reader) {
+                last) {
             if (!isClosed) {
                 isClosed = true;
                 stats.returned.add(size());

@@ -51,6 +51,10 @@ final class EventCount {
         unread--;
     }
 
+    void onRewound(long events) {
+        unread += events;
+    }
+
     /** Counts the unread events as lost if the reader has passed them all. */
     void onReaderAt(long position) {
         if (position >= countedEnd && unread > 0) {

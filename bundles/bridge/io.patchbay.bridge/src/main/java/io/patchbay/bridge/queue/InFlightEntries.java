@@ -2,9 +2,6 @@ package io.patchbay.bridge.queue;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.List;
-
 /**
  * The entries read from an outbox and not yet acknowledged, as a doubly linked list in queue order.
  * An acknowledged entry is unlinked at once, so a stalled entry retains no later ones. Not
@@ -55,13 +52,15 @@ final class InFlightEntries {
         entry.next = null;
     }
 
-    /** Returns the unacknowledged entries in order. */
-    List<Outbox.Entry> unacknowledged() {
-        var entries = new ArrayList<Outbox.Entry>();
-        for (Outbox.Entry entry = first; entry != null; entry = entry.next) {
-            entries.add(entry);
-        }
-        return entries;
+    /** Forgets all entries, moves the read position to the first, and returns their number. */
+    int rewind() {
+        tail = head();
+        return discardBefore(Long.MAX_VALUE);
+    }
+
+    /** Returns the oldest entry, or {@code null}. */
+    Outbox.@Nullable Entry first() {
+        return first;
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongPredicate;
 
 /** An in-memory outbox for mappings with at-most-once delivery. */
 public final class MemoryOutbox implements Outbox {
@@ -40,18 +41,23 @@ public final class MemoryOutbox implements Outbox {
     }
 
     @Override
-    public synchronized @Nullable Entry next() {
-        QueuedEvent event = pending.pollFirst();
-        if (event == null) {
+    public synchronized boolean acceptsOversized(long bytes) {
+        return !memory.isExhausted(bytes);
+    }
+
+    @Override
+    public synchronized @Nullable Entry next(LongPredicate admission) {
+        if (pending.isEmpty() || !admission.test(pending.getFirst().memoryBytes())) {
             return null;
         }
+        QueuedEvent event = pending.removeFirst();
         var entry = new Entry(idPrefix + "-" + ++sequence, sequence, sequence, event);
         inFlight.add(entry);
         return entry;
     }
 
     @Override
-    public @Nullable Entry peek(@Nullable Entry previous) {
+    public @Nullable Entry peek(long after, LongPredicate admission) {
         return null; // an event that is sent ahead of its turn would be sent twice
     }
 
@@ -87,7 +93,10 @@ public final class MemoryOutbox implements Outbox {
         long targetBytes = memory.bytes() - bytesToFree;
         int dropped = 0;
         while (memory.bytes() > targetBytes && size > 0) {
-            acknowledge(inFlight.isEmpty() ? Objects.requireNonNull(next()) : inFlight.getFirst());
+            acknowledge(
+                    inFlight.isEmpty()
+                            ? Objects.requireNonNull(next(bytes -> true))
+                            : inFlight.getFirst());
             dropped++;
         }
         return dropped;

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 /**
  * The queue of events that a mapping has yet to send. One thread adds events and another reads and
@@ -54,6 +55,11 @@ public interface Outbox extends AutoCloseable {
             return sequence;
         }
 
+        /** Returns the position after the event. */
+        public long end() {
+            return end;
+        }
+
         public QueuedEvent event() {
             return event;
         }
@@ -68,7 +74,15 @@ public interface Outbox extends AutoCloseable {
     void add(List<QueuedEvent> events) throws IOException;
 
     /** Returns the next entry, or {@code null} if there is none. */
-    @Nullable Entry next() throws IOException;
+    default @Nullable Entry next() throws IOException {
+        return next(bytes -> true);
+    }
+
+    /**
+     * Like {@link #next()}, but returns {@code null} unless the event's approximate size is
+     * admitted before it is read.
+     */
+    @Nullable Entry next(LongPredicate admission) throws IOException;
 
     /**
      * Returns an event that {@link #next} has yet to return, without consuming it. Acknowledging
@@ -78,10 +92,19 @@ public interface Outbox extends AutoCloseable {
      * @return the first such event after {@code previous}, or {@code null} if there is none or the
      *     outbox is at-most-once
      */
-    @Nullable Entry peek(@Nullable Entry previous) throws IOException;
+    default @Nullable Entry peek(@Nullable Entry previous) throws IOException {
+        return peek(previous == null ? 0 : previous.end, bytes -> true);
+    }
 
     /**
-     * Makes all in-flight entries available again. An at-most-once outbox discards them instead.
+     * Like {@link #peek(Entry)} after a {@linkplain Entry#end position}, if the size of the event
+     * is admitted.
+     */
+    @Nullable Entry peek(long after, LongPredicate admission) throws IOException;
+
+    /**
+     * Forgets all in-flight entries, so that their events are read again. An at-most-once outbox
+     * discards them instead.
      *
      * @return the number of entries discarded
      */
@@ -99,6 +122,11 @@ public interface Outbox extends AutoCloseable {
      */
     default long capacity(long maxBytes) {
         return maxBytes;
+    }
+
+    /** Returns whether the empty outbox takes events that exceed its capacity. */
+    default boolean acceptsOversized(long bytes) {
+        return true;
     }
 
     /** Returns the size in bytes that dropping the oldest events must maintain. */

@@ -29,7 +29,7 @@ public final class QueuedEventCodec {
     private static final String ID_DETAIL = "x_bridge_id";
 
     private final FormatLookup formats;
-    private final ByteSink sink = new ByteSink();
+    private ByteSink sink = new ByteSink();
 
     public QueuedEventCodec(FormatLookup formats) {
         this.formats = formats;
@@ -46,6 +46,15 @@ public final class QueuedEventCodec {
         ValueCodec.writeDict(sink, details.asMap());
         ValueCodec.writePayload(sink, event.payload());
         return sink;
+    }
+
+    /** Frees the buffer, which has the size of the largest event. */
+    public void trim() {
+        sink = new ByteSink();
+    }
+
+    static long timestampOf(byte[] record) {
+        return ByteBuffer.wrap(record).getLong();
     }
 
     /**

@@ -19,7 +19,6 @@ import java.util.concurrent.Semaphore;
  * others are refused and retried.
  */
 public final class ConversionMemory implements AutoCloseable {
-    private static final long GUARANTEED_BYTES = 256 << 10;
 
     // Separate, because an inbound publication can wait for an outbound mapping.
     private static final Semaphore INBOUND_OVERDRAFT = new Semaphore(1);
@@ -67,7 +66,7 @@ public final class ConversionMemory implements AutoCloseable {
         if (account == null) {
             account = NodeMemory.SHARED.bridges().openUnsheddable("the conversion of a record");
         }
-        if (hasOverdraft || account.bytes() + bytes <= GUARANTEED_BYTES) {
+        if (hasOverdraft || account.bytes() + bytes <= BridgeMemory.guaranteedBytes()) {
             return account.reserve(bytes);
         }
         if (account.tryReserve(bytes, MemoryBudget.Use.TRAFFIC)) {

@@ -250,8 +250,8 @@ class DurableOutboxTest {
             assertThat(taken).map(Outbox.Entry::sequence).containsExactly(1L, 2L, 3L);
             assertThat(outbox.peek(first).event().publication()).isEqualTo(3);
 
-            outbox.rewind();
             outbox.acknowledge(taken.get(1));
+            outbox.rewind();
             assertThat(peekRemaining(outbox)).containsExactly(0L, 2L, 3L, 4L);
             assertThat(outbox.size()).isEqualTo(4);
         }

@@ -20,7 +20,7 @@ import java.util.Set;
  * uses a link, either <em>outbound</em>, to send events to the broker, or <em>inbound</em>, to
  * consume its records. Only {@link #open} must be implemented.
  *
- * <p>The bridge calls a connector on dedicated threads, with its bundle's class loader as the
+ * <p>The bridge calls a connector on pooled platform threads, with its bundle's class loader as the
  * context class loader. It interrupts and abandons a call that exceeds {@code connector.timeout},
  * or five seconds while the link is closing.
  *

@@ -41,6 +41,19 @@ public interface RecordHandler {
         return false;
     }
 
+    /**
+     * Reserves memory for the next record, for a source that knows its size before it reads it. The
+     * reservation ends with the next record or call. If memory is short, the sources of all
+     * mappings take turns: after a refusal, call again when notified and at least once a second, or
+     * give up with a size of 0.
+     *
+     * @param onAvailable may run on any thread after a refusal; must not block
+     * @return whether the record may be read
+     */
+    default boolean tryReserve(long bytes, Runnable onAvailable) {
+        return true;
+    }
+
     /** Returns whether the mapping replies to {@linkplain #request requests}. Constant. */
     default boolean answersRequests() {
         return false;

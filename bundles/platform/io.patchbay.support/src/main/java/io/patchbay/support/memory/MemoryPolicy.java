@@ -107,6 +107,10 @@ public enum MemoryPolicy {
 
     /** The buffers of all bridge mappings and their broker clients. */
     BRIDGES(Kind.CHARGED, 1, 2),
+    /** The objects of idle mappings. Further mappings are not started. */
+    BRIDGE_MAPPINGS(Kind.CHARGED, 1, 5),
+    /** Each of the reserves with which mappings make progress when their budget is exhausted. */
+    BRIDGE_RESERVE(Kind.CHARGED, 1, 16),
 
     /** The consumed records of one shard, and again their decoded form. */
     BRIDGE_INBOUND(Kind.CHARGED, 1, 24, 0, mib(8)),

@@ -1,0 +1,106 @@
+package io.patchbay.bridge.support;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lends a reserve of memory in the order of request, to buffers that have no room for a single
+ * record. A record that exceeds the reserve gets it alone. Thread-safe.
+ */
+public final class TurnQueue {
+    // Separate, because an inbound publication can wait for an outbound mapping.
+    public static final TurnQueue INBOUND = new TurnQueue(BridgeMemory.RESERVE_BYTES);
+    public static final TurnQueue OUTBOUND = new TurnQueue(BridgeMemory.RESERVE_BYTES);
+
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final long limitBytes;
+    private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+    private long lentBytes;
+
+    TurnQueue(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    /**
+     * Returns the handle for one buffer.
+     *
+     * @param onDue tells a waiting buffer to try again; must not block or take the buffer's lock
+     */
+    public Turn newTurn(Runnable onDue) {
+        return new Turn(onDue);
+    }
+
+    public synchronized boolean hasWaiters() {
+        return !waiting.isEmpty();
+    }
+
+    private void wakeFirst() {
+        if (!waiting.isEmpty()) {
+            waiting.getFirst().onDue.run();
+        }
+    }
+
+    /** A place in the queue, and then a part of the reserve. Its owner must end it. */
+    public final class Turn {
+        private final Runnable onDue;
+        private volatile long heldBytes;
+        private volatile boolean isWaiting;
+        private volatile long waitingSinceNanos;
+
+        private Turn(Runnable onDue) {
+            this.onDue = onDue;
+        }
+
+        /** Takes memory, or else joins the queue. */
+        boolean tryTake(long bytes) {
+            synchronized (TurnQueue.this) {
+                if (waiting.add(this)) {
+                    waitingSinceNanos = System.nanoTime();
+                    isWaiting = true;
+                }
+                if (waiting.getFirst() != this
+                        || (lentBytes > 0 && lentBytes + bytes > limitBytes)) {
+                    return false;
+                }
+                heldBytes = bytes;
+                lentBytes += bytes;
+                stopWaiting();
+                return true;
+            }
+        }
+
+        /** Leaves the queue, so that the buffers behind this one are not held up. */
+        public void stopWaiting() {
+            if (isWaiting) {
+                synchronized (TurnQueue.this) {
+                    isWaiting = false;
+                    waiting.remove(this);
+                    wakeFirst();
+                }
+            }
+        }
+
+        void giveBack() {
+            if (isHeld()) {
+                synchronized (TurnQueue.this) {
+                    lentBytes -= heldBytes;
+                    heldBytes = 0;
+                    wakeFirst();
+                }
+            }
+        }
+
+        public boolean isHeld() {
+            return heldBytes > 0;
+        }
+
+        /** Describes a lasting wait, or returns an empty string. */
+        public String currentError() {
+            return isWaiting && System.nanoTime() - waitingSinceNanos > REPORT_NANOS
+                    ? "waiting for memory: the mappings of this node take turns; increase the heap"
+                    : "";
+        }
+    }
+}
