@@ -884,10 +884,10 @@ final class LinkAndMappingManager implements AutoCloseable {
         releaser.save();
     }
 
-    /** Uses a thread per item, so that the timeouts of hanging connectors do not add up. */
+    /** Uses up to a thread per item, so that the timeouts of hanging connectors do not add up. */
     static <T> void closeConcurrently(Collection<T> items, Consumer<T> close) {
         try (var threads =
-                Executors.newThreadPerTaskExecutor(
+                Executors.newCachedThreadPool(
                         Thread.ofPlatform().daemon().name("bridge-stop").factory())) {
             items.forEach(item -> threads.execute(() -> close.accept(item)));
         }

@@ -100,6 +100,13 @@ public final class JournalReader implements AutoCloseable {
         return length > 0 && length <= journal.end() - position ? length : 0;
     }
 
+    /** Returns the unverified first eight bytes of the next record, or 0 if there are none. */
+    public long peekLong() throws IOException {
+        return peekLength() >= Long.BYTES && fill(Journal.HEADER_BYTES + Long.BYTES)
+                ? ByteBuffer.wrap(buffer).getLong(offset + Journal.HEADER_BYTES)
+                : 0;
+    }
+
     private byte @Nullable [] next(boolean skipsCorruptBytes) throws IOException {
         while (true) {
             seek(journal.start());

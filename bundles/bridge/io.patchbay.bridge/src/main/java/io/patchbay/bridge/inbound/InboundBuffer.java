@@ -51,6 +51,7 @@ final class InboundBuffer {
         reservedBytes = 0;
         if (bytes == 0 || isClosed) {
             turn.stopWaiting();
+            refused.set(null);
             return !isClosed;
         }
         refused.set(onAvailable); // first, because the turn can come at any time

@@ -173,7 +173,7 @@ public final class ConnectorExecutor {
                         running = null;
                     }
                 });
-        runner.start();
+        runner.startNow();
         return result;
     }
 

@@ -389,7 +389,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                         }
                     };
             var reader = new SerialTask("bridge-status", read);
-            reader.start();
+            reader.startNow();
             try {
                 reader.join(TIMESTAMP_TIMEOUT_MILLIS);
             } catch (InterruptedException e) {

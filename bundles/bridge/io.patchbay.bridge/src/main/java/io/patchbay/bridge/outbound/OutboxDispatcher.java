@@ -19,6 +19,7 @@ import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -363,10 +364,19 @@ final class OutboxDispatcher {
     private boolean read() throws IOException {
         isMemoryRefused = false;
         Outbox.Entry entry = unconverted;
-        if (entry == null ? window.isFull() : System.nanoTime() - conversionRetryNanos < 0) {
+        if (entry == null
+                ? reservedBytes == 0 && window.isFull()
+                : System.nanoTime() - conversionRetryNanos < 0) {
             return false;
         }
-        entry = entry == null ? outbox.next(this::tryReserve) : entry;
+        try {
+            entry = entry == null ? outbox.next(this::tryReserve) : entry;
+        } catch (IOException e) {
+            if (e.getCause() instanceof DecodeLimitException limit && limit.isTemporary()) {
+                return false; // the outbox keeps the record, so the reservation stays
+            }
+            throw e;
+        }
         if (entry == null) {
             releaseReservation();
             if (!isMemoryRefused) {

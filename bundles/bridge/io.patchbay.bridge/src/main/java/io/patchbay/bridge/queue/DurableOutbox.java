@@ -462,11 +462,16 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
         if (timestampPosition != inFlight.head()) {
             try (var head = new JournalReader(journal, inFlight.head(), READ_BUFFER_BYTES)) {
-                byte[] record = head.next();
-                if (record == null || record.length < Long.BYTES) {
-                    return 0;
+                if (head.peekLength() > READ_BUFFER_BYTES) {
+                    // Verifying the large events of all mappings would make a status request slow.
+                    headTimestamp = head.peekLong();
+                } else {
+                    byte[] record = head.next();
+                    if (record == null || record.length < Long.BYTES) {
+                        return 0;
+                    }
+                    headTimestamp = QueuedEventCodec.timestampOf(record);
                 }
-                headTimestamp = QueuedEventCodec.timestampOf(record);
                 timestampPosition = inFlight.head();
             } catch (IOException e) {
                 LOG.debug("Failed to read the timestamp of the oldest queued event", e);

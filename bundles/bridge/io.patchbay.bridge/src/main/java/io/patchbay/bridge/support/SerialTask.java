@@ -6,6 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -50,19 +51,27 @@ public final class SerialTask {
     /** Like {@link #wake}, which has no effect before the first call of this method. */
     public synchronized void start() {
         isStarted = true;
-        requestStep();
+        requestStep(BridgeThreads::execute);
+    }
+
+    /**
+     * Like {@link #start}, for a caller that waits for the step and can afford to start a thread.
+     */
+    public synchronized void startNow() {
+        isStarted = true;
+        requestStep(BridgeThreads::executeNow);
     }
 
     /** Makes a step begin after this call, unless the task has ended. Does not block. */
     public void wake() {
         if (!isWoken) {
-            requestStep();
+            requestStep(BridgeThreads::execute);
         }
     }
 
-    private synchronized void requestStep() {
+    private synchronized void requestStep(BiConsumer<String, Runnable> executor) {
         if (isStarted && !isRunning && ended.getCount() > 0) {
-            BridgeThreads.execute(name, this::run);
+            executor.accept(name, this::run);
             isRunning = true;
         }
         isWoken = true;
