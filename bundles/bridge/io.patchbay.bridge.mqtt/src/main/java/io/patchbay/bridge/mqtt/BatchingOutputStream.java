@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
@@ -21,10 +22,15 @@ final class BatchingOutputStream extends OutputStream {
     private static final int MAX_IDLE_BYTES = 1024;
     private static final int PACKET_TYPE_MASK = 0xf0;
     private static final int PUBLISH = 0x30;
+    private static final int PUBACK = 0x40;
+
+    /** The packet identifier for {@link #expectDummyAck}. */
+    static final int DUMMY_ID = 0xffff;
 
     private final Runnable onWritten;
     private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private final AtomicInteger expectedMessages = new AtomicInteger();
+    private final AtomicInteger expectedDummies = new AtomicInteger();
     private OutputStream socket = nullOutputStream();
     private byte @Nullable [] connectPacket;
     private boolean isWithinPacket;
@@ -58,6 +64,19 @@ final class BatchingOutputStream extends OutputStream {
         expectedMessages.incrementAndGet();
     }
 
+    /** Announces a PUBACK that must not be sent. A real one with that identifier is identical. */
+    void expectDummyAck() {
+        expectedDummies.incrementAndGet();
+    }
+
+    /** Paho writes a packet as small as a PUBACK at once. */
+    private boolean takeDummyAck(byte[] bytes, int offset, int length) {
+        return length >= 4
+                && bytes[offset] == PUBACK
+                && Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort(offset + 2)) == DUMMY_ID
+                && expectedDummies.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
+    }
+
     /** Ends the batch and unparks the writer thread. Does not block. */
     void endBatch() {
         isBatching = false;
@@ -82,7 +101,7 @@ final class BatchingOutputStream extends OutputStream {
 
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
-        if (length == 0) {
+        if (length == 0 || (!isWithinPacket && takeDummyAck(bytes, offset, length))) {
             return;
         }
         if (!isWithinPacket) {

@@ -10,6 +10,7 @@ import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.MqttCallback;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.MqttDisconnectResponse;
+import org.eclipse.paho.mqttv5.client.MqttToken;
 import org.eclipse.paho.mqttv5.client.internal.NetworkModule;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -162,7 +163,11 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
                         message.retain(),
                         properties(message.properties()));
         checkSize(message.topic(), content);
-        client.publish(message.topic(), content, null, checkingReasonCodes(future));
+        var token =
+                (MqttToken)
+                        client.publish(message.topic(), content, null, checkingReasonCodes(future));
+        // Paho's reader thread references the last token until the next acknowledgement.
+        future.whenComplete((done, failure) -> token.setRequestMessage(null));
     }
 
     private static MqttProperties properties(PublishProperties source) {

@@ -32,6 +32,7 @@ abstract class PahoConnection {
     private static final int RESPONSE_TIMEOUT_S = 20;
     private static final int DISCONNECT_TIMEOUT_MS = 3000;
     private static final int CLOSE_TIMEOUT_S = 5;
+    private static final int MAX_RETAINED_BYTES = 8 << 10;
 
     /** The time without any acknowledgement, in keep-alive periods, that ends a connection. */
     private static final int STALL_PERIODS = 3;
@@ -191,7 +192,21 @@ abstract class PahoConnection {
             Thread.currentThread().interrupt();
             return CompletableFuture.failedStage(e);
         }
-        return submit(permits, future -> addToBatch(message, future));
+        CompletableFuture<Void> sent = submit(permits, future -> addToBatch(message, future));
+        if (message.payload().length > MAX_RETAINED_BYTES) {
+            sent.whenComplete((done, failure) -> releaseLastPacket());
+        }
+        return sent;
+    }
+
+    /** Paho's writer thread references its last packet until it gets another, so give it one. */
+    private void releaseLastPacket() {
+        try {
+            networkModule.output.expectDummyAck();
+            sendAcknowledgement(BatchingOutputStream.DUMMY_ID);
+        } catch (Exception e) {
+            LOG.debug("The MQTT connection has closed, which releases its last packet", e);
+        }
     }
 
     private void addToBatch(OutboundMessage message, CompletableFuture<Void> future)
