@@ -254,7 +254,10 @@ final class OutboxDispatcher {
     private boolean mustYield() {
         return firstFailure != null
                 && policy.isAtLeastOnce()
-                && System.nanoTime() - firstFailureNanos > YIELD_NANOS
+                && (System.nanoTime() - firstFailureNanos > YIELD_NANOS
+                        || (firstFailure.kind() == SendResult.Kind.UNAVAILABLE
+                                && turn.isHeld()
+                                && TurnQueue.OUTBOUND.hasHealthyWaiters()))
                 && (turn.isHeld() || memory.bytes() > 2 * BridgeMemory.guaranteedBytes())
                 && TurnQueue.OUTBOUND.hasWaiters();
     }

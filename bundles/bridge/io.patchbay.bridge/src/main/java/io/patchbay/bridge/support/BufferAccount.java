@@ -105,7 +105,7 @@ public final class BufferAccount {
             turn.stopWaiting();
             return false;
         }
-        if (!turn.tryTake(size)) {
+        if (!turn.tryTake(size, isRestricted)) {
             return false;
         }
         lastTurn = turn;

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Lends a reserve of memory in the order of request, to buffers that have no room for a single
- * record. A record that exceeds the reserve gets it alone. Thread-safe.
+ * record. A record that exceeds the reserve gets it alone. Failing mappings have their own queue
+ * and get every other turn, so their number does not delay the others. Thread-safe.
  */
 public final class TurnQueue {
     // Separate, because an inbound publication can wait for an outbound mapping.
@@ -17,6 +18,8 @@ public final class TurnQueue {
 
     private final long limitBytes;
     private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Turn> failing = new LinkedHashSet<>();
+    private boolean prefersFailing;
     private long lentBytes;
 
     TurnQueue(long limitBytes) {
@@ -33,12 +36,21 @@ public final class TurnQueue {
     }
 
     public synchronized boolean hasWaiters() {
+        return !dueQueue().isEmpty();
+    }
+
+    /** Returns whether a mapping waits that is not known to be failing. */
+    public synchronized boolean hasHealthyWaiters() {
         return !waiting.isEmpty();
     }
 
+    private SequencedSet<Turn> dueQueue() {
+        return waiting.isEmpty() || (prefersFailing && !failing.isEmpty()) ? failing : waiting;
+    }
+
     private void wakeFirst() {
-        if (!waiting.isEmpty()) {
-            waiting.getFirst().onDue.run();
+        if (!dueQueue().isEmpty()) {
+            dueQueue().getFirst().onDue.run();
         }
     }
 
@@ -54,16 +66,18 @@ public final class TurnQueue {
         }
 
         /** Takes memory, or else joins the queue. */
-        boolean tryTake(long bytes) {
+        boolean tryTake(long bytes, boolean isFailing) {
             synchronized (TurnQueue.this) {
-                if (waiting.add(this)) {
+                if (!isWaiting) {
+                    (isFailing ? failing : waiting).add(this);
                     waitingSinceNanos = System.nanoTime();
                     isWaiting = true;
                 }
-                if (waiting.getFirst() != this
+                if (dueQueue().getFirst() != this
                         || (lentBytes > 0 && lentBytes + bytes > limitBytes)) {
                     return false;
                 }
+                prefersFailing = !failing.contains(this);
                 heldBytes = bytes;
                 lentBytes += bytes;
                 stopWaiting();
@@ -77,6 +91,7 @@ public final class TurnQueue {
                 synchronized (TurnQueue.this) {
                     isWaiting = false;
                     waiting.remove(this);
+                    failing.remove(this);
                     wakeFirst();
                 }
             }

@@ -16,29 +16,44 @@ class TurnQueueTest {
 
     @Test
     void lendsReserveToOversizedRecordAloneAndInOrder() {
-        assertThat(first.tryTake(10)).isTrue();
-        assertThat(large.tryTake(500)).isFalse();
-        assertThat(small.tryTake(10)).isFalse();
+        assertThat(first.tryTake(10, false)).isTrue();
+        assertThat(large.tryTake(500, false)).isFalse();
+        assertThat(small.tryTake(10, false)).isFalse();
 
         first.giveBack();
         assertThat(woken).containsExactly("large");
-        assertThat(large.tryTake(500)).isTrue();
-        assertThat(small.tryTake(10)).isFalse();
+        assertThat(large.tryTake(500, false)).isTrue();
+        assertThat(small.tryTake(10, false)).isFalse();
 
         large.giveBack();
-        assertThat(small.tryTake(10)).isTrue();
+        assertThat(small.tryTake(10, false)).isTrue();
         assertThat(queue.hasWaiters()).isFalse();
     }
 
     @Test
     void wakesNextWaiterWhenOneGivesUp() {
-        first.tryTake(10);
-        large.tryTake(500);
-        small.tryTake(10);
+        first.tryTake(10, false);
+        large.tryTake(500, false);
+        small.tryTake(10, false);
 
         large.stopWaiting();
 
         assertThat(woken).containsExactly("small");
-        assertThat(small.tryTake(10)).isTrue();
+        assertThat(small.tryTake(10, false)).isTrue();
+    }
+
+    @Test
+    void alternatesBetweenFailingAndOtherMappings() {
+        first.tryTake(100, true);
+        large.tryTake(100, true);
+        small.tryTake(100, false);
+
+        first.giveBack();
+        assertThat(small.tryTake(100, false)).isTrue();
+        first.tryTake(100, false);
+        small.giveBack();
+
+        assertThat(first.tryTake(100, false)).isFalse();
+        assertThat(large.tryTake(100, true)).isTrue();
     }
 }
