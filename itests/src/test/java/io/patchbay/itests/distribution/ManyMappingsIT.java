@@ -117,6 +117,7 @@ class ManyMappingsIT {
         }
         awaitShortage();
 
+        assertNoDeadLetters();
         router.kill();
         router.start();
         client = join();
@@ -127,6 +128,7 @@ class ManyMappingsIT {
         mappings.get(healthy).sender.send(healthy, "overtaking " + PADDING);
         eventually().until(() -> received.contains("overtaking"));
 
+        assertNoDeadLetters();
         webhooks.respondWith(204);
         startCallee();
         eventually()
@@ -138,7 +140,7 @@ class ManyMappingsIT {
                             expected.removeAll(received);
                             assertThat(expected).as("undelivered").isEmpty();
                         });
-        assertThat(router.metric("patchbay_bridge_failed_total")).isZero();
+        assertNoDeadLetters();
         assertThat(router.log()).doesNotContain("OutOfMemoryError");
     }
 
@@ -156,22 +158,20 @@ class ManyMappingsIT {
                 mappings.keySet().stream().filter(it -> !refused.contains(it)).toList();
         assertThat(running).hasSizeGreaterThan(2 * HEAP_MIB);
         // A broker discards records until the mapping has subscribed.
-        Client callee = startCallee();
         for (String name : running) {
             if (!mappings.get(name).isOutbound()) {
                 eventually()
                         .until(
-                                () -> {
-                                    if (received.contains("probe-" + name)) {
-                                        return true;
-                                    }
-                                    mappings.get(name).sender.send(name, "probe-" + name + " ");
-                                    return false;
-                                });
+                                () ->
+                                        router.getAsAdmin("/bridges/" + name + "/status")
+                                                .contains("\"running\""));
             }
         }
-        callee.close();
         return running;
+    }
+
+    private void assertNoDeadLetters() throws Exception {
+        assertThat(router.metric("patchbay_bridge_failed_total")).as("dead letters").isZero();
     }
 
     private void awaitShortage() {
@@ -250,7 +250,7 @@ class ManyMappingsIT {
         return closeLater(Caller.join(router.port("rawsocket-default"), "realm1", "anonymous"));
     }
 
-    private Client startCallee() throws IOException {
+    private void startCallee() throws IOException {
         Client callee =
                 closeLater(Client.overRawSocket(router.port("rawsocket-default"), Format.MSGPACK));
         callee.register("com.example.in");
@@ -260,7 +260,6 @@ class ManyMappingsIT {
                     callee.send(Wamp.YIELD, invocation.get(1), Map.of());
                     return (String) Caller.list(invocation.get(4)).getFirst();
                 });
-        return callee;
     }
 
     /** Collects records in the background until their connection is closed. */

@@ -188,17 +188,19 @@ public final class RouterProcess extends TestRouter {
                 .sum();
     }
 
+    /** Returns the response to a GET request with the local admin token. */
+    String getAsAdmin(String path) throws IOException, InterruptedException {
+        String token = Files.readString(base().resolve("data/admin-token")).strip();
+        return get(path, HttpRequest.newBuilder().header("Authorization", "Bearer " + token))
+                .body();
+    }
+
     /** Returns the messages of the node's problems of one kind, by subject. */
     public Map<String, String> problems(String kind) throws Exception {
-        String token = Files.readString(base().resolve("data/admin-token")).strip();
-        var request = HttpRequest.newBuilder().header("Authorization", "Bearer " + token);
+
         var messages = new HashMap<String, String>();
         for (Object each :
-                (List<?>)
-                        Json.read(
-                                get("/problems", request)
-                                        .body()
-                                        .getBytes(StandardCharsets.UTF_8))) {
+                (List<?>) Json.read(getAsAdmin("/problems").getBytes(StandardCharsets.UTF_8))) {
             if (each instanceof Map<?, ?> problem && kind.equals(problem.get("kind"))) {
                 messages.put((String) problem.get("subject"), (String) problem.get("message"));
             }

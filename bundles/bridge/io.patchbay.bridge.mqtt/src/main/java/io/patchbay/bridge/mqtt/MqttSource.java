@@ -241,8 +241,8 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     private boolean tryReserve(int bytes) {
         isWaitingForMemory =
                 !isClosed
-                        && !(hasCapacity()
-                                && handler.tryReserve(2L * bytes, this::onMemoryAvailable));
+                        && !(handler.tryReserve(2L * bytes, this::onMemoryAvailable)
+                                && hasCapacity());
         return !isWaitingForMemory;
     }
 

@@ -55,7 +55,7 @@ final class InboundBuffer {
             return !isClosed;
         }
         refused.set(onAvailable); // first, because the turn can come at any time
-        if (!memory.tryAdd(bytes, turn, false)) {
+        if (isFull || !memory.tryAdd(bytes, turn, false)) {
             return false;
         }
         refused.set(null);

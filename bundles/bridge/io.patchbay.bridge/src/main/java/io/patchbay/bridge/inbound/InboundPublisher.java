@@ -150,7 +150,12 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
         @Override
         public int maxWaitingRecords() {
-            return maxWaitingRecords;
+            // A shortage of memory makes no dead letters until records back up at the broker.
+            boolean isOnlyShort =
+                    buffer.isFull()
+                            && !buffer.isRefusing()
+                            && buffer.bytes() < InboundBuffer.MAX_BYTES / 2;
+            return isOnlyShort ? 0 : maxWaitingRecords;
         }
     }
 
