@@ -125,8 +125,16 @@ final class KafkaRoundTrip {
                             0,
                             Dict.EMPTY));
         }
+        // A mapping keeps a run of rejected records until a later one succeeds.
+        records.add(records.size() / 2, validJson(prefix + "middle", topics.getFirst()));
+        topics.forEach(topic -> records.add(validJson(prefix + "last" + records.size(), topic)));
         records.forEach(record -> record.headers().add(RecordHeader.of(ID, record.id())));
         return records;
+    }
+
+    private static BridgeRecord validJson(String id, String topic) {
+        return new BridgeRecord(
+                id, topic, null, new ArrayList<>(), "1".getBytes(UTF_8), null, 0, Dict.EMPTY);
     }
 
     private static void publish(Client client, BridgeRecord record) throws IOException {

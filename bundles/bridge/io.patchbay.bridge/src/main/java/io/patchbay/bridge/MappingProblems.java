@@ -17,7 +17,6 @@ import java.util.Set;
 /** Gives every mapping that is not running, or is about to lose dead letters, a problem. */
 final class MappingProblems {
     private static final Logger LOG = LoggerFactory.getLogger(MappingProblems.class);
-    private static final int DEAD_LETTER_WARNING_PERCENT = 50;
 
     private MappingProblems() {}
 
@@ -66,7 +65,7 @@ final class MappingProblems {
         var filling = new HashMap<String, String>();
         for (RunningMapping mapping : mappings) {
             DeadLetterQueue queue = mapping.deadLetters;
-            if (queue.percentFull() >= DEAD_LETTER_WARNING_PERCENT) {
+            if (queue.isHalfFull()) {
                 String name = mapping.spec().name();
                 String message =
                         "the dead letters take more than half of their limit, "

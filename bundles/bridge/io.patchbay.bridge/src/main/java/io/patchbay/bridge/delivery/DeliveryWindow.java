@@ -86,6 +86,13 @@ public final class DeliveryWindow<T> {
             return 0;
         }
 
+        /**
+         * Returns whether failed records may become dead letters so that later ones can be tried.
+         */
+        default boolean mayMakeRoom() {
+            return false;
+        }
+
         /** Returns whether the owner can send probes from beyond the window. */
         default boolean canLookAhead() {
             return false;
@@ -137,6 +144,8 @@ public final class DeliveryWindow<T> {
     /** The topic whose refusal has started the current look-ahead, if any. */
     private @Nullable String refusedTopic;
 
+    private long lastSuccessNanos;
+    private int roomToMake = 1;
     private boolean wasRetry;
     private boolean isStopping;
     private volatile @Nullable Stall stall;
@@ -161,6 +170,7 @@ public final class DeliveryWindow<T> {
         this.model = new FailureModel(policy);
         this.nextReviewNanos = clock.getAsLong();
         this.nextRetryNanos = nextReviewNanos;
+        this.lastSuccessNanos = nextReviewNanos;
         this.pacer = new Pacer(policy, nextReviewNanos);
     }
 
@@ -262,6 +272,8 @@ public final class DeliveryWindow<T> {
         pacer.onSuccess(delivery, now);
         model.onSuccess(delivery.history);
         stalls.onSuccess(queue.key.topic());
+        lastSuccessNanos = now;
+        roomToMake = 1;
         lookAhead.reset();
         probes.reset();
         if (delivery.isProbe) {
@@ -458,9 +470,6 @@ public final class DeliveryWindow<T> {
             if (ahead != null && lookAhead.tryStart(ahead, now)) {
                 refusedTopic = head.kind() == Kind.REFUSED ? queue.key.topic() : null;
             }
-        } else if (isUsedUp() && probe == null && mayMakeRoom(head, now)) {
-            evictHead(queue);
-            return;
         }
         if (timing == null || queue.acceptedProbe != null || !mayOvertake(queue, now)) {
             return;
@@ -482,11 +491,33 @@ public final class DeliveryWindow<T> {
                 || now - queue.stuckSinceNanos >= OVERTAKE_DELAY_NANOS;
     }
 
-    /** Without a look-ahead, only room for a new record can reveal the end of a run of bad ones. */
-    private boolean mayMakeRoom(FailureModel.History head, long now) {
-        return head.kind() != Kind.REFUSED
-                && now - stuckSinceNanos >= MAKE_ROOM.interval().toNanos()
-                && lookAhead.tryStart(MAKE_ROOM, now);
+    /**
+     * Without a look-ahead, only room for new records can reveal the end of a run of bad ones. The
+     * room doubles each time if they were rejected. Other errors more likely come from an outage.
+     */
+    private void makeRoom(long now) {
+        int left = roomToMake;
+        for (KeyQueue<T> queue : List.copyOf(stuck.keySet())) {
+            if (left == 0
+                    || !queue.isScheduled
+                    || queue.firstUntried() != null
+                    || queue.acceptedProbe != null) {
+                continue;
+            }
+            int before = left;
+            while (left > 0
+                    && !queue.waiting.isEmpty()
+                    && model.mayMakeRoom(queue.head().history)) {
+                boolean isRejected = queue.head().history.kind() == Kind.REJECTED;
+                left = isRejected ? left - 1 : 0;
+                roomToMake += isRejected ? 1 : 0;
+                evictHead(queue);
+            }
+            if (left < before) {
+                lookAhead.tryStart(MAKE_ROOM, now);
+                advance(queue, now);
+            }
+        }
     }
 
     /** Returns whether the owner should now try records from beyond the window, one at a time. */
@@ -542,6 +573,14 @@ public final class DeliveryWindow<T> {
                             || hasNewProbe(queue, now))) {
                 schedule(queue, now);
             }
+        }
+        if (!stuck.isEmpty()
+                && now - lastSuccessNanos >= MAKE_ROOM.interval().toNanos()
+                && now - stuckSinceNanos >= MAKE_ROOM.interval().toNanos()
+                && lookAhead.isDue(now)
+                && isUsedUp()
+                && owner.mayMakeRoom()) {
+            makeRoom(now);
         }
         updateStall(now);
     }

@@ -294,6 +294,11 @@ final class FailureModel {
                 : hasNewEvidence(record);
     }
 
+    /** Returns whether a record may be given up without proof. A refusal says nothing about it. */
+    boolean mayMakeRoom(History record) {
+        return record.mayBeAtFault() && record.kind != Kind.REFUSED;
+    }
+
     long retryDelayNanos(History record) {
         return record.requestedDelay.isZero()
                 ? policy.backoff().jitteredDelayNanos(record.backoffStep)

@@ -149,6 +149,11 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         }
 
         @Override
+        public boolean mayMakeRoom() {
+            return !deadLetters.isHalfFull();
+        }
+
+        @Override
         public int maxWaitingRecords() {
             // A shortage of memory makes no dead letters until records back up at the broker.
             boolean isOnlyShort =

@@ -424,9 +424,9 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         files.onChange();
     }
 
-    /** Returns how much of the size limit is in use, from 0 to 100. */
-    public long percentFull() {
-        return Math.min(100, 100 * index.bytes() / limitBytes);
+    /** Returns whether half of the size limit or more is in use. */
+    public boolean isHalfFull() {
+        return index.bytes() >= limitBytes / 2;
     }
 
     public int size() {

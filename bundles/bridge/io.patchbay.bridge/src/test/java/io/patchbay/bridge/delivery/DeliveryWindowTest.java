@@ -83,6 +83,11 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
         return maxWaiting;
     }
 
+    @Override
+    public boolean mayMakeRoom() {
+        return true;
+    }
+
     private void open(int keyCount, int maxRate) {
         keys = keyCount;
         var backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30));
@@ -229,8 +234,8 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     @Test
     void getsPastRunThatExceedsTheWindow() {
         open(1, 0);
-        failWith(Kind.REJECTED, record -> record < DeliveryWindow.MAX_RECORDS + 12);
-        run(DeliveryWindow.MAX_RECORDS + 20, 600);
+        failWith(Kind.REJECTED, record -> record < DeliveryWindow.MAX_RECORDS + 5000);
+        run(DeliveryWindow.MAX_RECORDS + 5008, 1200);
         assertThat(delivered).hasSize(8);
     }
 
