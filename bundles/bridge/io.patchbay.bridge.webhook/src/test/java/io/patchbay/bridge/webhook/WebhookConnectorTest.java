@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +122,32 @@ class WebhookConnectorTest {
                 "application/json",
                 1700000000000L,
                 Dict.EMPTY);
+    }
+
+    /** Repeated, because the close races with the subscription to the body. */
+    @Test
+    void acceptsResponseThatEndsWithTheConnection() throws Exception {
+        try (var listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                BrokerConnection plain =
+                        connector.open(
+                                "plain",
+                                ConfigReader.of(
+                                        Map.of(
+                                                "url",
+                                                "http://127.0.0.1:" + listener.getLocalPort())))) {
+            Sink sink = plain.sink("test", ConfigReader.of(Map.of()));
+            for (int i = 0; i < 200; i++) {
+                var result = sink.send(record("orders")).toCompletableFuture();
+                try (Socket client = listener.accept()) {
+                    int next;
+                    do {
+                        next = client.getInputStream().read();
+                    } while (next >= 0 && next != '}');
+                    client.getOutputStream().write("HTTP/1.0 200 OK\r\n\r\n".getBytes(UTF_8));
+                }
+                assertThat(result.get()).isEqualTo(SendResult.ACCEPTED);
+            }
+        }
     }
 
     @Test

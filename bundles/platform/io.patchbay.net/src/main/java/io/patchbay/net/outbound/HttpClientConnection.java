@@ -66,6 +66,12 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     private int completedRequests;
 
     /**
+     * Whether the end of the input has been decoded. The channel is closed before that, while the
+     * decoder has yet to end a body that has no length.
+     */
+    private boolean isInputEnded;
+
+    /**
      * Creates the handler.
      *
      * @param retry resends a call on a new connection if this one cannot complete it
@@ -337,6 +343,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     public void channelInactive(ChannelHandlerContext ctx) {
         deadline.cancel();
         pool.remove(key, this);
+        isInputEnded = true;
         handleDisconnect();
     }
 
@@ -344,7 +351,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
      * Retries or fails the call once the channel is closed and all queued input has been processed.
      */
     private void handleDisconnect() {
-        if (call == null || channel.isActive() || !inboundQueue.isEmpty()) {
+        if (call == null || !isInputEnded || !inboundQueue.isEmpty()) {
             return;
         }
         HttpClientCall pendingCall = call;
