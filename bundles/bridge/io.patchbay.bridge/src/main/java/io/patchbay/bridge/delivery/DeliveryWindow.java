@@ -179,6 +179,18 @@ public final class DeliveryWindow<T> {
         model.distrust();
     }
 
+    /** Keeps each restart of a broken mapping from making further dead letters. */
+    public void distrustIfBlockedBefore(int deadLetters) {
+        if (deadLetters >= FailureModel.MAX_REJECTIONS) {
+            distrust();
+        }
+    }
+
+    /** Returns the oldest unfinished record, if any. */
+    public @Nullable T oldest() {
+        return unfinished.isEmpty() ? null : unfinished.getFirst().record;
+    }
+
     /** Returns whether the owner must stop adding records. */
     public boolean isFull() {
         return unfinished.size() >= MAX_RECORDS

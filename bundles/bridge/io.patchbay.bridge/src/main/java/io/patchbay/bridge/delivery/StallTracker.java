@@ -23,10 +23,12 @@ final class StallTracker {
     private @Nullable Long failingSinceNanos;
 
     private final SequencedMap<String, TopicFault> faults = new LinkedHashMap<>();
+    private boolean hasSucceeded;
     private int discardedInRow;
     private String discardCause = "";
 
     void onSuccess(String topic) {
+        hasSucceeded = true;
         failingSinceNanos = null;
         discardedInRow = 0;
         discardCause = "";
@@ -58,14 +60,19 @@ final class StallTracker {
 
     /** Describes the stuck records, unless it is too early to report them. */
     @Nullable Stall describe(String cause, long stuckNanos, boolean isWindowUsedUp, long now) {
-        if (stuckNanos < THRESHOLD_NANOS) {
+        // Without any success, as after an edit that did not help, nothing suggests that data
+        // flows.
+        if (hasSucceeded && stuckNanos < THRESHOLD_NANOS) {
             return describeDiscarded(now);
         }
         if (isWindowUsedUp) {
             return new Stall(cause + "; the window is used up, so all later records wait", false);
         }
         return new Stall(
-                cause, failingSinceNanos == null || now - failingSinceNanos < THRESHOLD_NANOS);
+                cause,
+                hasSucceeded
+                        && (failingSinceNanos == null
+                                || now - failingSinceNanos < THRESHOLD_NANOS));
     }
 
     /** Describes the records that were recently given up, if they point to a lasting fault. */

@@ -329,7 +329,11 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
         return new QueueDepth(
                 publishers.stream().mapToInt(InboundPublisher::pendingCount).sum(),
                 publishers.stream().mapToLong(InboundPublisher::pendingBytes).sum(),
-                0);
+                publishers.stream()
+                        .mapToLong(InboundPublisher::oldestTimestamp)
+                        .filter(time -> time > 0)
+                        .min()
+                        .orElse(0));
     }
 
     @Override

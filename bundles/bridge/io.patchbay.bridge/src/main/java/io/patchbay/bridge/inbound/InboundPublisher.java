@@ -101,6 +101,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private volatile String pauseCause = "";
     private volatile long lastResultNanos;
     private volatile boolean isAwaitingResults;
+    private volatile long oldestTimestamp;
     private volatile int maxWaitingRecords;
 
     // The remaining fields are confined to the task.
@@ -181,6 +182,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         this.window =
                 new DeliveryWindow<>(
                         new WindowOwner(), policy, !converter.isCall(), stats, System::nanoTime);
+        window.distrustIfBlockedBefore(deadLetters.size());
         task.start();
     }
 
@@ -302,6 +304,13 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         boolean isBusy = processCompletions() | sendBatch();
         storeDeadLetters();
         isAwaitingResults = window.inFlight() > 0;
+        PendingRecord oldest = window.oldest();
+        oldestTimestamp =
+                oldest == null
+                        ? 0
+                        : System.currentTimeMillis()
+                                - TimeUnit.NANOSECONDS.toMillis(
+                                        System.nanoTime() - oldest.arrivalNanos);
         if (isBusy && window.inFlight() >= LINGER_THRESHOLD) {
             LockSupport.parkNanos(this, LINGER_NANOS);
         }
@@ -590,6 +599,11 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     @Nullable Stall stall() {
         return window.stall();
+    }
+
+    /** Returns when the oldest unfinished record arrived, in epoch milliseconds, or 0. */
+    long oldestTimestamp() {
+        return oldestTimestamp;
     }
 
     int pendingCount() {

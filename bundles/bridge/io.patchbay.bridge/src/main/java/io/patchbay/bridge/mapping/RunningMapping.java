@@ -60,6 +60,10 @@ public abstract class RunningMapping implements AutoCloseable {
 
     private final boolean ownsDeadLetters;
     private final HealthMonitor healthMonitor;
+
+    /** Earlier errors belong to a predecessor, whose fault an edit may have fixed. */
+    private final long createdMillis = System.currentTimeMillis();
+
     private final SerialTask task;
     private final AtomicInteger chargedShards = new AtomicInteger();
     private final Runnable linkListener = this::wake;
@@ -417,7 +421,10 @@ public abstract class RunningMapping implements AutoCloseable {
 
     private String orRecentError(String ongoing) {
         MappingStats.ErrorInfo last = stats.lastError();
-        return ongoing.isEmpty() && last != null && ageMillis(last.time()) < RECENT_ERROR_MILLIS
+        return ongoing.isEmpty()
+                        && last != null
+                        && last.time() >= createdMillis
+                        && ageMillis(last.time()) < RECENT_ERROR_MILLIS
                 ? last.cause()
                 : ongoing;
     }

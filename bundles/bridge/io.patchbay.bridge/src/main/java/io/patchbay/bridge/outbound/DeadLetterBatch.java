@@ -35,6 +35,10 @@ final class DeadLetterBatch {
         codec.trim();
     }
 
+    int storedCount() {
+        return deadLetters.size();
+    }
+
     /** Returns the size of the uncommitted dead letters. */
     long bytes() {
         return bytes;

@@ -190,6 +190,7 @@ final class OutboxDispatcher {
         this.window =
                 new DeliveryWindow<>(
                         new WindowOwner(), policy, isPipelined, stats, System::nanoTime);
+        window.distrustIfBlockedBefore(deadLetterBatch.storedCount());
         this.lookAhead = new LookAhead(outbox, converter, window, this::send, this::wake);
     }
 

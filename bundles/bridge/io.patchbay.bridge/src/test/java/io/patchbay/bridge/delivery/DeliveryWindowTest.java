@@ -258,11 +258,12 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
-    void keepsRejectedRecordsOfDistrustedConnector() {
+    void staysBlockedAfterRestart() {
         open(1, 0);
-        window.distrust();
+        window.distrustIfBlockedBefore(FailureModel.MAX_REJECTIONS);
         failWith(Kind.REJECTED, record -> true);
-        run(100, 60);
+        run(100, 1);
+        assertThat(window.stall().isPartial()).isFalse();
         assertThat(deadLetters).isEmpty();
     }
 

@@ -94,7 +94,7 @@ public enum ProblemKind {
     /** A mapping that is not paused fails or makes no progress. Subject: the mapping. */
     BRIDGE_MAPPING_BLOCKED(
             Severity.ERROR,
-            "remove the cause, or skip invalid records with a filter; the mapping then continues by itself"),
+            "correct the mapping or its destination, and it continues by itself; then check 'patchbay bridge dead-letter list'"),
 
     /** A mapping delivers only a part of its data. Subject: the mapping. */
     BRIDGE_MAPPING_DEGRADED(

@@ -48,12 +48,17 @@ record RouterHealth(boolean isReady, List<Finding> findings, Set<String> invalid
                             ? text
                             : "only the account that runs the router gets the details";
             String subject = Values.text(problem, "subject");
+            String since =
+                    JsonValues.get(problem, "since") instanceof String time
+                            ? " (since " + time + ")"
+                            : "";
             boolean isWarning = Values.text(problem, "severity").equals("warning");
             findings.add(
                     new Finding(
                             isWarning ? Finding.Status.WARNING : Finding.Status.ERROR,
                             Values.text(problem, "kind"),
-                            message.contains(subject) ? message : subject + ": " + message,
+                            (message.contains(subject) ? message : subject + ": " + message)
+                                    + since,
                             Values.text(problem, "fix")));
             unexplained.removeIf(reason -> reason.contains(message));
             if (Values.text(problem, "kind").matches("config_(invalid|rejected)")) {
