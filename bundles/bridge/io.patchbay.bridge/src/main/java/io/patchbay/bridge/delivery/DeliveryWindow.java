@@ -349,6 +349,9 @@ public final class DeliveryWindow<T> {
             probeIfDue(delivery, now);
         }
         advance(queue, now);
+        if (stall == null && stuck.isEmpty()) {
+            updateStall(now); // the owner of an empty window does not poll
+        }
     }
 
     /** Ends an attempt that was not made. The record keeps its place. */

@@ -265,7 +265,9 @@ final class FailureModel {
         if (isFlaky(record)) {
             return FLAKY_ATTEMPTS;
         }
-        if (context.faultyRecords > 0 || context.hasHung) {
+        // Two attempts prove little if a retry has helped another record meanwhile.
+        boolean hangsAlone = context.hasHung && recoveries == record.recoveriesAtFirstFailure;
+        if (context.faultyRecords > 0 || hangsAlone) {
             return COSTLY_ATTEMPTS;
         }
         return record.kind == Kind.REFUSED ? REFUSED_ATTEMPTS : ATTEMPTS;

@@ -379,6 +379,31 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
+    void keepsRecordsThatHangByChance() {
+        open(UNIQUE, 0);
+        var random = new Random(1);
+        latency = record -> random.nextInt(100) < 6 ? 2 * TIMEOUT : 20 * MILLI;
+        for (int second = 0; second < 20_000; second++) {
+            run(2, 1);
+        }
+        assertThat(deadLetters).isEmpty();
+    }
+
+    @Test
+    void reportsDeadLettersWithoutFurtherPolling() {
+        open(2, 0);
+        for (; read < 30; read++) {
+            window.add(new OrderingKey("t" + read % 2, null), read, read);
+            if (read % 2 == 0) {
+                window.fail(window.next(), SendResult.rejected("broken"));
+            } else {
+                window.succeed(window.next());
+            }
+        }
+        assertThat(window.stall()).isNotNull();
+    }
+
+    @Test
     void limitsRate() {
         open(UNIQUE, 100);
         run(5000, 10);
