@@ -53,7 +53,7 @@ final class LookAhead {
         this.window = window;
         this.sender = sender;
         this.onResult = onResult;
-        this.turn = TurnQueue.OUTBOUND.newTurn(onResult);
+        this.turn = TurnQueue.PROBES.newTurn(onResult);
     }
 
     boolean isIdle() {

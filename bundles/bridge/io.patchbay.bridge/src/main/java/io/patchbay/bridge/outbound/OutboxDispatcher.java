@@ -59,6 +59,7 @@ final class OutboxDispatcher {
     /** How long a mapping keeps failing before it gives up its memory to those that wait. */
     private static final long YIELD_NANOS = 1_000_000_000;
 
+    private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long DRAIN_TIMEOUT_NANOS = 3_000_000_000L;
 
     private final Runnable onWork;
@@ -101,6 +102,9 @@ final class OutboxDispatcher {
     private SendResult.@Nullable Failure firstFailure;
 
     private long firstFailureNanos;
+
+    /** The end of the delay that the last failure has requested, which outlasts the window. */
+    private long retryAfterNanos;
 
     /** Why the window was given up. Set until there is progress again. */
     private volatile @Nullable Stall yieldedStall;
@@ -289,6 +293,9 @@ final class OutboxDispatcher {
     }
 
     private void onFailure(SendResult.Failure failure) {
+        retryAfterNanos =
+                System.nanoTime()
+                        + Math.min(TimeUnit.NANOSECONDS.convert(failure.delay()), MAX_DELAY_NANOS);
         if (firstFailure == null) {
             firstFailure = failure;
             firstFailureNanos = System.nanoTime();
@@ -367,6 +374,11 @@ final class OutboxDispatcher {
     /** Moves the next entry into the window. Returns false if that is not possible now. */
     private boolean read() throws IOException {
         isMemoryRefused = false;
+        if (yieldedStall != null
+                && memory.bytes() == 0
+                && System.nanoTime() - retryAfterNanos < 0) {
+            return false;
+        }
         Outbox.Entry entry = unconverted;
         if (entry == null
                 ? reservedBytes == 0 && window.isFull()

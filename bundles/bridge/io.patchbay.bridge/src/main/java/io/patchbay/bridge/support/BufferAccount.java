@@ -97,7 +97,12 @@ public final class BufferAccount {
      * @param isRestricted whether the buffer must leave all but its guarantee to others
      */
     public boolean tryAdd(long size, TurnQueue.Turn turn, boolean isRestricted) {
-        if ((!isRestricted || bytes + size <= BridgeMemory.guaranteedBytes()) && tryAdd(size)) {
+        // Restricted buffers that waited only for each other would keep each other restricted.
+        boolean mayUseBudget =
+                !isRestricted
+                        || bytes + size <= BridgeMemory.guaranteedBytes()
+                        || (bytes == 0 && !turn.queue().hasHealthyWaiters());
+        if (mayUseBudget && tryAdd(size)) {
             turn.stopWaiting();
             return true;
         }

@@ -22,10 +22,14 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
@@ -106,6 +110,13 @@ class OutboxDispatcherTest {
 
     /** Runs a dispatcher until the outbox is empty. */
     private void run(Sink sink, DeliveryPolicy policy) throws Exception {
+        OutboxDispatcher dispatcher = newDispatcher(sink, policy);
+        for (long nanos = 0; outbox.size() > 0; nanos = dispatcher.poll()) {
+            LockSupport.parkNanos(nanos);
+        }
+    }
+
+    private OutboxDispatcher newDispatcher(Sink sink, DeliveryPolicy policy) throws Exception {
         MappingSpec spec =
                 MappingSpec.read(
                         Map.of(
@@ -132,19 +143,15 @@ class OutboxDispatcherTest {
         var deadLetterBatch =
                 new DeadLetterBatch(outbox, deadLetters, new QueuedEventCodec(NO_FORMATS));
         Thread thread = Thread.currentThread();
-        var dispatcher =
-                new OutboxDispatcher(
-                        outbox,
-                        converter,
-                        sink,
-                        policy,
-                        1 << 30,
-                        stats,
-                        deadLetterBatch,
-                        () -> LockSupport.unpark(thread));
-        for (long nanos = 0; outbox.size() > 0; nanos = dispatcher.poll()) {
-            LockSupport.parkNanos(nanos);
-        }
+        return new OutboxDispatcher(
+                outbox,
+                converter,
+                sink,
+                policy,
+                1 << 30,
+                stats,
+                deadLetterBatch,
+                () -> LockSupport.unpark(thread));
     }
 
     private static String text(BridgeRecord record) {
@@ -197,6 +204,80 @@ class OutboxDispatcherTest {
         assertThat(received.values().stream().mapToInt(List::size).sum()).isEqualTo(2000);
         assertThat(stats.delivered.sum()).isEqualTo(2000);
         assertThat(stats.retried.sum()).isPositive();
+    }
+
+    @Test
+    void honorsRequestedDelayAfterGivingUpMemory() throws Exception {
+        publish(2000, 1);
+        var attempts = new AtomicInteger();
+        var throttled =
+                new SendResult.Failure(SendResult.Kind.THROTTLED, "429", Duration.ofHours(1));
+        OutboxDispatcher dispatcher =
+                newDispatcher(
+                        record -> {
+                            attempts.incrementAndGet();
+                            return CompletableFuture.completedStage(throttled);
+                        },
+                        POLICY);
+        var holder = new BufferAccount("holder");
+        TurnQueue.Turn waiter = TurnQueue.OUTBOUND.newTurn(() -> {});
+        var budget = NodeMemory.SHARED.bridges();
+        try {
+            while (dispatcher.poll() == 0) {
+                Thread.onSpinWait();
+            }
+            holder.tryAdd(budget.limit(), TurnQueue.OUTBOUND.newTurn(() -> {}), false);
+            new BufferAccount("waiter").tryAdd(budget.limit(), waiter, false);
+            long used = budget.used();
+            while (budget.used() >= used) {
+                LockSupport.parkNanos(dispatcher.poll());
+            }
+            dispatcher.poll();
+            dispatcher.poll();
+            assertThat(attempts).hasValue(1);
+        } finally {
+            waiter.stopWaiting();
+            holder.add(-holder.bytes());
+            dispatcher.drain();
+        }
+    }
+
+    @Test
+    @Timeout(30)
+    void looksPastBadEventThatHoldsTheReserve() throws Exception {
+        String large = "x".repeat(300_000);
+        for (String value : List.of("bad", "good")) {
+            outbox.add(
+                    List.of(
+                            new QueuedEvent(
+                                    "topic", 1, 1, Dict.EMPTY, Payload.of(0L, value, large))));
+        }
+        OutboxDispatcher dispatcher =
+                newDispatcher(
+                        record ->
+                                CompletableFuture.completedStage(
+                                        text(record).equals("good")
+                                                ? SendResult.ACCEPTED
+                                                : SendResult.rejected("no")),
+                        POLICY);
+        dispatcher.distrust();
+        var stuck = new BufferAccount("stuck");
+        var holder = new BufferAccount("holder");
+        try {
+            stuck.add(NodeMemory.SHARED.bridges().limit());
+            long allButOneEvent = MemoryPolicy.BRIDGE_RESERVE.bytes() - 3L * large.length();
+            holder.tryAdd(allButOneEvent, TurnQueue.OUTBOUND.newTurn(() -> {}), false);
+            for (long nanos = 0;
+                    outbox.size() > 0 && !Thread.interrupted();
+                    nanos = dispatcher.poll()) {
+                LockSupport.parkNanos(nanos);
+            }
+        } finally {
+            stuck.add(-stuck.bytes());
+            holder.add(-holder.bytes());
+            dispatcher.drain();
+        }
+        assertThat(deadLetters.size()).isEqualTo(1);
     }
 
     @Test

@@ -15,6 +15,16 @@ class TurnQueueTest {
     private final TurnQueue.Turn small = queue.newTurn(() -> woken.add("small"));
 
     @Test
+    void failingBuffersDoNotWaitForEachOtherWhileMemoryIsFree() {
+        var turns = new TurnQueue(1);
+        turns.newTurn(() -> {}).tryTake(1, true);
+        var buffer = new BufferAccount("failing");
+        buffer.tryAdd(BridgeMemory.guaranteedBytes() + 1, turns.newTurn(() -> {}), true);
+        buffer.add(-buffer.bytes());
+        assertThat(turns.hasWaiters()).isFalse();
+    }
+
+    @Test
     void lendsReserveToOversizedRecordAloneAndInOrder() {
         assertThat(first.tryTake(10, false)).isTrue();
         assertThat(large.tryTake(500, false)).isFalse();
