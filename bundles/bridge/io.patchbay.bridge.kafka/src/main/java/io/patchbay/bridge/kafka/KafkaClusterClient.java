@@ -10,6 +10,7 @@ import io.patchbay.bridge.kafka.KafkaLinkSettings.Cluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.SslAuthenticationException;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,7 @@ final class KafkaClusterClient implements AutoCloseable {
     private final boolean autoCreateTopics;
 
     private final ResponseLimit responseLimit = ResponseLimit.forMetadata();
+    private final ProducerPool producers = new ProducerPool(responseLimit);
     private final KafkaHealthCheck healthCheck;
 
     /**
@@ -131,9 +134,8 @@ final class KafkaClusterClient implements AutoCloseable {
         return clientConfig;
     }
 
-    /** Returns the limit for the admin client and the producers. */
-    ResponseLimit responseLimit() {
-        return responseLimit;
+    ProducerPool producers() {
+        return producers;
     }
 
     boolean autoCreatesTopics() {
@@ -157,6 +159,19 @@ final class KafkaClusterClient implements AutoCloseable {
                         .toList();
         return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> states.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Returns the topics that the link may see, or empty if no broker answers. Blocks. */
+    Optional<Set<String>> listTopics() {
+        var options = new ListTopicsOptions().listInternal(true).timeoutMs(REQUEST_TIMEOUT_MS);
+        var answer = new CompletableFuture<Optional<Set<String>>>();
+        healthCheck
+                .admin()
+                .listTopics(options)
+                .names()
+                .whenComplete((names, failure) -> answer.complete(Optional.ofNullable(names)));
+        return answer.completeOnTimeout(Optional.empty(), REQUEST_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private static CompletableFuture<TopicState> toState(
@@ -203,6 +218,7 @@ final class KafkaClusterClient implements AutoCloseable {
 
     @Override
     public void close() {
+        producers.close();
         healthCheck.close();
         releaseCredentials();
     }

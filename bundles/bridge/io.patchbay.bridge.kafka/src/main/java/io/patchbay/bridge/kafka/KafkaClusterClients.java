@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A connection to one or more Kafka clusters, which mappings select by {@code client_id}. Each
- * mapping has its own producer or consumer, configured from its options.
+ * A connection to one or more Kafka clusters, which mappings select by {@code client_id}.
  *
  * @param topicAliases topic aliases available to mapping expressions
  */
@@ -26,7 +25,7 @@ record KafkaClusterClients(
         KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         var settings =
                 new ProducerSettings(mapping, SinkOptions.of(options), cluster.clientConfig());
-        return new KafkaSink(settings, PartitionSelector.of(options), cluster);
+        return new KafkaSink(mapping, settings, PartitionSelector.of(options), cluster);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,14 +27,18 @@ import java.util.concurrent.TimeUnit;
 /**
  * Sends the records of one mapping to Kafka.
  *
- * <p>All partitions share one producer, which would block on a missing topic and fill its buffer
- * with the records of a partition without a leader. The sink therefore fails such records itself.
- * If the producer already has some, the sink replaces it.
+ * <p>Mappings and partitions share one producer, which would block on a missing topic and fill its
+ * buffer with the records of a partition without a leader. The sink therefore fails such records
+ * itself. If the producer already has some, the sink retires it.
  */
-final class KafkaSink implements Sink {
+final class KafkaSink implements Sink, ProducerSession.Sender {
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_SUSPECT_TOPICS = 10_000;
 
+    private static final String REPLACED =
+            "the Kafka producer was replaced before the broker answered";
+
+    private final String mapping;
     private final ProducerSettings settings;
     private final PartitionSelector partitionSelector;
     private final KafkaClusterClient cluster;
@@ -46,12 +51,17 @@ final class KafkaSink implements Sink {
     /** The topics that the producer could not create or write to at its last attempt. */
     private final Set<String> suspectTopics = ConcurrentHashMap.newKeySet();
 
-    private ProducerSession session;
+    /** The session that has all records of this sink that lack a result. */
+    private @Nullable ProducerSession session;
+
+    /** Fails the rest of the batch, so that not every record waits for the same timeout. */
+    private @Nullable SendResult batchFailure;
+
     private long nextCheck = System.nanoTime();
     private boolean isInBatch;
 
-    /** Creates the sink and its first producer. */
     KafkaSink(
+            String mapping,
             ProducerSettings settings,
             PartitionSelector partitionSelector,
             KafkaClusterClient cluster) {
@@ -59,7 +69,7 @@ final class KafkaSink implements Sink {
         this.partitionSelector = partitionSelector;
         this.cluster = cluster;
         this.topics = new TopicCache(cluster);
-        this.session = settings.open(cluster.responseLimit(), this::onResult);
+        this.mapping = mapping;
     }
 
     @Override
@@ -82,8 +92,9 @@ final class KafkaSink implements Sink {
         } catch (KafkaException | IllegalStateException e) {
             // The producer has failed, or cannot reach a broker. This record is not the cause.
             String cause = KafkaErrorClassifier.describe(e);
-            session.abort(cause);
-            return fail(record, SendResult.unavailable(cause));
+            retire(Map.of(), cause);
+            batchFailure = SendResult.unavailable(cause);
+            return fail(record, batchFailure);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return fail(record, SendResult.unavailable("the mapping is stopping"));
@@ -95,15 +106,45 @@ final class KafkaSink implements Sink {
         refusals.clear();
         topics.forgetRefusals();
         discardStuckRecords();
-        replaceAbortedSession();
+        batchFailure = null;
+        enterSession();
     }
 
-    private void replaceAbortedSession() {
-        if (session.abortCause() != null) {
-            session.close();
+    /** Continues with the current producer, or with another once no record can be overtaken. */
+    private void enterSession() throws InterruptedException {
+        if (session != null) {
+            if (session.tryEnter(this)) {
+                return;
+            }
+            if (!session.awaitResults(this, settings.maxBlock())) {
+                batchFailure = SendResult.unavailable(REPLACED);
+                return;
+            }
             topics.clear();
-            session = settings.open(cluster.responseLimit(), this::onResult);
         }
+        session = cluster.producers().enter(mapping, settings, this);
+        if (session == null) {
+            batchFailure = SendResult.unavailable(ClientMemory.SHORTAGE);
+        }
+    }
+
+    private ProducerSession session() {
+        return Objects.requireNonNull(session);
+    }
+
+    private void retire(Map<TopicPartition, SendResult.Failure> stuck, String cause) {
+        if (session != null) {
+            if (!session.isRetired() || !stuck.isEmpty()) {
+                onDisruption();
+            }
+            session.leave(this);
+            session.retire(stuck, cause);
+        }
+    }
+
+    @Override
+    public void onDisruption() {
+        cluster.producers().quarantine(mapping);
     }
 
     /** Waits for metadata and buffer space, but not for a topic that has been deleted meanwhile. */
@@ -127,6 +168,12 @@ final class KafkaSink implements Sink {
     }
 
     private CompletionStage<SendResult> trySend(BridgeRecord record) throws InterruptedException {
+        if (batchFailure == null
+                && session().isRetired()
+                && session().abortCause() == null
+                && !settings.usesTransactions()) {
+            enterSession();
+        }
         SendResult earlier = earlierFailure(record);
         if (earlier != null) {
             return fail(record, earlier);
@@ -145,19 +192,21 @@ final class KafkaSink implements Sink {
             return fail(record, fault.get());
         }
         earlier =
-                session.pending.awaitRoom(partition) ? earlierFailure(record) : stalled(partition);
+                session().pending.awaitRoom(partition)
+                        ? earlierFailure(record)
+                        : stalled(partition);
         if (earlier != null) {
             return fail(record, earlier);
         }
         return settings.usesTransactions() && suspectTopics.contains(record.topic())
                 ? sendInOwnTransaction(record, partition)
-                : session.send(record, partition);
+                : session().send(this, record, partition);
     }
 
     private @Nullable SendResult earlierFailure(BridgeRecord record) {
         SendResult failure = refusals.get(record.topic());
         if (failure == null) {
-            failure = session.abortCause();
+            failure = batchFailure != null ? batchFailure : session().abortCause();
         }
         return failure == null ? barrier.failIfTripped(record) : failure;
     }
@@ -170,7 +219,7 @@ final class KafkaSink implements Sink {
 
     /** Returns the partition, or -1 if only the producer can select it. */
     private int selectPartition(BridgeRecord record) {
-        int count = session.partitionCount(record.topic());
+        int count = session().partitionCount(record.topic());
         Integer selected = partitionSelector.select(record, () -> count);
         if (selected != null) {
             return selected;
@@ -181,13 +230,14 @@ final class KafkaSink implements Sink {
 
     /** Keeps a refusal from aborting the transaction of the other topics again. */
     private CompletionStage<SendResult> sendInOwnTransaction(
-            BridgeRecord record, TopicPartition partition) {
-        session.flush();
+            BridgeRecord record, TopicPartition partition) throws InterruptedException {
+        session().flush();
         CompletionStage<SendResult> result =
-                session.send(record, partition)
+                session()
+                        .send(this, record, partition)
                         .thenApply(outcome -> barrier.onResult(record, outcome));
-        session.flush();
-        replaceAbortedSession();
+        session().flush();
+        enterSession();
         return result;
     }
 
@@ -195,8 +245,8 @@ final class KafkaSink implements Sink {
         return CompletableFuture.completedStage(barrier.onResult(record, failure));
     }
 
-    /** Notes a result of the producer. Thread-safe. */
-    private void onResult(BridgeRecord record, SendResult result) {
+    @Override
+    public void onResult(BridgeRecord record, SendResult result) {
         if (result instanceof SendResult.Failure failure) {
             barrier.onResult(record, failure);
             if (failure.kind() == SendResult.Kind.REFUSED) {
@@ -212,29 +262,32 @@ final class KafkaSink implements Sink {
     }
 
     /** Fails the buffered records that have lost their topic or leader, or have timed out. */
-    private void discardStuckRecords() throws InterruptedException {
+    private void discardStuckRecords() {
         if (System.nanoTime() - nextCheck < 0) {
             return;
         }
-        List<TopicPartition> stalled = session.pending.olderThan(PendingRecords.STALL_TIME);
+        List<TopicPartition> stalled = pendingFor(PendingRecords.STALL_TIME);
         topics.refresh(stalled.stream().map(TopicPartition::topic).toList());
         nextCheck = System.nanoTime() + CHECK_INTERVAL_NS;
         if (stalled.isEmpty()) {
             return;
         }
         var causes = new HashMap<TopicPartition, SendResult.Failure>();
-        session.pending
-                .olderThan(settings.deliveryTimeout())
+        pendingFor(settings.deliveryTimeout())
                 .forEach(partition -> causes.put(partition, stalled(partition)));
-        for (TopicPartition partition : session.pending.olderThan(Duration.ZERO)) {
+        for (TopicPartition partition : pendingFor(Duration.ZERO)) {
             TopicState state = topics.get(partition.topic());
             if (!mayBeCreated(state)) {
                 state.fault(partition.partition()).ifPresent(fault -> causes.put(partition, fault));
             }
         }
         if (stalled.stream().anyMatch(causes::containsKey)) {
-            session.discard(causes);
+            retire(causes, REPLACED);
         }
+    }
+
+    private List<TopicPartition> pendingFor(Duration age) {
+        return session == null ? List.of() : session.pending.olderThan(this, age);
     }
 
     private static SendResult.Failure stalled(TopicPartition partition) {
@@ -245,20 +298,22 @@ final class KafkaSink implements Sink {
 
     @Override
     public Optional<String> checkHealth() {
-        try {
-            discardStuckRecords();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return session.pending.olderThan(PendingRecords.STALL_TIME).stream()
+        discardStuckRecords();
+        return pendingFor(PendingRecords.STALL_TIME).stream()
                 .findFirst()
                 .map(partition -> stalled(partition).cause());
     }
 
     @Override
     public void flush() {
-        session.chargeMemory();
-        session.flush();
+        if (session != null) {
+            session.flush();
+            session.leave(this);
+            if (session.hasTooManyTopics()) {
+                session.retire(Map.of(), ClientMemory.SHORTAGE);
+            }
+        }
+        topics.forgetRefusals();
         isInBatch = false;
         barrier.endBatch();
     }
@@ -270,6 +325,20 @@ final class KafkaSink implements Sink {
 
     @Override
     public void close() {
-        session.close();
+        flush();
+        try {
+            // A record that stayed in the producer could be written after those of the next sink.
+            if (session != null
+                    && session.awaitResults(this, PendingRecords.STALL_TIME)
+                    && !settings.usesTransactions()) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        var stuck = new HashMap<TopicPartition, SendResult.Failure>();
+        pendingFor(PendingRecords.STALL_TIME)
+                .forEach(partition -> stuck.put(partition, stalled(partition)));
+        retire(stuck, REPLACED);
     }
 }

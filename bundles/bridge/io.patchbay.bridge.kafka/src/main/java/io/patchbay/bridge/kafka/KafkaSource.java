@@ -5,7 +5,9 @@ import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -63,7 +65,8 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private final StartPositions startPositions;
     private final Map<TopicPartition, OffsetTracker> offsetTrackers = new HashMap<>();
     private final Thread thread;
-    private final ClientMemory memory = new ClientMemory();
+    private final MemoryAccount memory =
+            NodeMemory.SHARED.bridges().openUnsheddable("a Kafka consumer");
 
     /** The partitions whose next record cannot be read, with the cause. They are paused. */
     private final Map<TopicPartition, String> blockedPartitions = new ConcurrentHashMap<>();
@@ -157,7 +160,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             currentError = "the Kafka consumer has stopped: " + e;
             hasFailed = true;
         } finally {
-            memory.set(0);
+            memory.close();
             consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
         }
     }
@@ -300,7 +303,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     private void updateMemory() {
-        memory.set(hasFetched || lag.get() > 0 ? estimateFetchBuffers() : 0);
+        memory.adjust((hasFetched || lag.get() > 0 ? estimateFetchBuffers() : 0) - memory.bytes());
         hasFetched = false;
     }
 

@@ -1,52 +1,91 @@
 package io.patchbay.bridge.kafka;
 
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * The records in a producer's buffer, by partition. It keeps a partition that makes no progress
- * from filling the buffer, which would block all others. The partition number is negative if the
- * producer selects it. Thread-safe.
+ * The records in a producer's buffer, by partition. It keeps a topic or partition that makes no
+ * progress from filling the buffer, which would block all others. The partition number is negative
+ * if the producer selects it. Thread-safe.
  */
 final class PendingRecords {
     /** The age of its oldest record from which a partition counts as stalled. */
     static final Duration STALL_TIME = Duration.ofSeconds(2);
 
-    private static final int MAX_IDLE_PARTITIONS = 10_000;
+    private static final int RECHECK_MS = 20;
 
-    private final Map<TopicPartition, Backlog> backlogs = new HashMap<>();
-    private final long sharedBytes;
+    private final Map<String, Topic> topics = new HashMap<>();
     private final long batchBytes;
-    private long totalBytes;
-    private long nextId;
 
-    private static final class Backlog {
-        final SequencedMap<Long, Long> startNanosById = new LinkedHashMap<>();
+    /** The producer allocates whole batches: one that it is sending, and one that it is filling. */
+    private final long partitionBytes;
+
+    private long freeBytes;
+
+    private static final class Topic {
+        final Map<TopicPartition, Backlog> backlogs = new HashMap<>();
+
+        /** The partitions whose last record was accepted, by their number plus one. */
+        final BitSet writable = new BitSet();
+
         long bytes;
-        boolean isWritable;
+
+        /** Returns for how long all partitions with records have been waiting. */
+        long ageNanos() {
+            return backlogs.values().stream().mapToLong(Backlog::ageNanos).min().orElse(0);
+        }
+    }
+
+    /** The records of a partition. Never empty. */
+    private static final class Backlog {
+        final SequencedSet<Ticket> tickets = new LinkedHashSet<>();
+        long bytes;
 
         long ageNanos() {
-            return startNanosById.isEmpty()
-                    ? 0
-                    : System.nanoTime() - startNanosById.firstEntry().getValue();
+            return tickets.getFirst().ageNanos();
+        }
+
+        boolean has(Object owner, Duration age) {
+            return tickets.stream()
+                    .takeWhile(ticket -> ticket.ageNanos() >= age.toNanos())
+                    .anyMatch(ticket -> ticket.owner.equals(owner));
         }
     }
 
     /** Identifies a pending record. */
-    record Ticket(TopicPartition partition, long id, long bytes) {}
+    static final class Ticket {
+        private final Object owner;
+        private final TopicPartition partition;
+        private final long bytes;
+        private final long startNanos = System.nanoTime();
 
-    /** Once half of the buffer is in use, each partition is limited to one batch. */
+        private Ticket(Object owner, TopicPartition partition, long bytes) {
+            this.owner = owner;
+            this.partition = partition;
+            this.bytes = bytes;
+        }
+
+        private long ageNanos() {
+            return System.nanoTime() - startNanos;
+        }
+    }
+
     PendingRecords(long bufferBytes, long batchBytes) {
-        this.sharedBytes = bufferBytes / 2;
-        this.batchBytes = batchBytes;
+        this.freeBytes = bufferBytes;
+        this.batchBytes = Math.max(1, batchBytes);
+        this.partitionBytes = 2 * batchBytes;
     }
 
     /**
@@ -55,59 +94,106 @@ final class PendingRecords {
      * granted meanwhile does not let the second one overtake it.
      */
     synchronized boolean awaitRoom(TopicPartition partition) throws InterruptedException {
-        Backlog backlog = backlogs.get(partition);
-        while (backlog != null && backlog.bytes > 0 && (!backlog.isWritable || isFull(backlog))) {
-            long remaining = STALL_TIME.toNanos() - backlog.ageNanos();
+        Topic topic = topic(partition);
+        while (true) {
+            Backlog backlog = topic.backlogs.get(partition);
+            boolean isFull = isFull(topic, backlog);
+            if (!isFull && (backlog == null || topic.writable.get(partition.partition() + 1))) {
+                return true;
+            }
+            long remaining =
+                    STALL_TIME.toNanos()
+                            - (backlog == null ? topic.ageNanos() : backlog.ageNanos());
             if (remaining <= 0) {
-                return !isFull(backlog);
+                return !isFull;
             }
             TimeUnit.NANOSECONDS.timedWait(this, remaining);
         }
-        return true;
     }
 
-    private boolean isFull(Backlog backlog) {
-        return totalBytes >= sharedBytes && backlog.bytes >= batchBytes;
+    /**
+     * A topic that has half of what the others leave is limited to one batch per partition. At
+     * three quarters, it gets no further partition.
+     */
+    private boolean isFull(Topic topic, @Nullable Backlog backlog) {
+        return backlog == null
+                ? topic.bytes > Math.max(0, 3 * freeBytes)
+                : topic.bytes >= freeBytes && backlog.bytes >= batchBytes;
     }
 
-    synchronized Ticket add(TopicPartition partition, long bytes) {
-        Backlog backlog = backlogs.computeIfAbsent(partition, key -> new Backlog());
-        backlog.startNanosById.put(++nextId, System.nanoTime());
+    private Topic topic(TopicPartition partition) {
+        return topics.computeIfAbsent(partition.topic(), name -> new Topic());
+    }
+
+    synchronized Ticket add(Object owner, TopicPartition partition, long size) {
+        // Includes the end of a batch that is too short for another record of this size.
+        long bytes = size >= batchBytes ? size : batchBytes / (batchBytes / size);
+        var ticket = new Ticket(owner, partition, bytes);
+        Topic topic = topic(partition);
+        Backlog backlog = topic.backlogs.computeIfAbsent(partition, key -> new Backlog());
+        charge(topic, bytes + (backlog.tickets.isEmpty() ? partitionBytes : 0));
+        backlog.tickets.add(ticket);
         backlog.bytes += bytes;
-        totalBytes += bytes;
-        return new Ticket(partition, nextId, bytes);
+        return ticket;
     }
 
     synchronized void remove(Ticket ticket, boolean isAccepted) {
-        Backlog backlog = backlogs.get(ticket.partition());
-        if (backlog != null && backlog.startNanosById.remove(ticket.id()) != null) {
-            backlog.bytes -= ticket.bytes();
-            backlog.isWritable = isAccepted;
-            totalBytes -= ticket.bytes();
-            if (backlog.bytes == 0 && backlogs.size() > MAX_IDLE_PARTITIONS) {
-                backlogs.remove(ticket.partition());
-            }
+        Topic topic = topic(ticket.partition);
+        Backlog backlog = topic.backlogs.get(ticket.partition);
+        if (backlog == null || !backlog.tickets.remove(ticket)) {
+            return;
+        }
+        int index = ticket.partition.partition() + 1;
+        boolean wasBlocked = isFull(topic, backlog) || !topic.writable.get(index);
+        topic.writable.set(index, isAccepted);
+        backlog.bytes -= ticket.bytes;
+        charge(topic, -ticket.bytes);
+        if (backlog.tickets.isEmpty()) {
+            topic.backlogs.remove(ticket.partition);
+            charge(topic, -partitionBytes);
+        }
+        if (wasBlocked || backlog.tickets.isEmpty()) {
             notifyAll();
         }
     }
 
-    /** Returns the partitions that have a record of at least this age. */
-    synchronized List<TopicPartition> olderThan(Duration age) {
-        return backlogs.entrySet().stream()
-                .filter(
-                        entry ->
-                                entry.getValue().bytes > 0
-                                        && entry.getValue().ageNanos() >= age.toNanos())
-                .map(Map.Entry::getKey)
-                .toList();
+    private void charge(Topic topic, long bytes) {
+        topic.bytes += bytes;
+        freeBytes -= bytes;
     }
 
-    /** Waits until only the given partitions have records, or the timeout has elapsed. */
-    synchronized void awaitAllExcept(Set<TopicPartition> stuck, Duration timeout)
+    /** Returns the partitions for which the owner has a record of at least this age. */
+    synchronized List<TopicPartition> olderThan(Object owner, Duration age) {
+        var found = new ArrayList<TopicPartition>();
+        for (Topic topic : topics.values()) {
+            topic.backlogs.forEach(
+                    (partition, backlog) -> {
+                        if (backlog.has(owner, age)) {
+                            found.add(partition);
+                        }
+                    });
+        }
+        return found;
+    }
+
+    /** Returns whether no other partitions have records. */
+    synchronized boolean hasOnly(Set<TopicPartition> partitions) {
+        return topics.values().stream()
+                .allMatch(topic -> partitions.containsAll(topic.backlogs.keySet()));
+    }
+
+    /**
+     * Waits for a condition, which need not depend on the records alone. Returns whether it holds.
+     */
+    synchronized boolean await(BooleanSupplier condition, Duration timeout)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (!stuck.containsAll(olderThan(Duration.ZERO)) && deadline - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        while (!condition.getAsBoolean()) {
+            if (deadline - System.nanoTime() <= 0) {
+                return false;
+            }
+            wait(RECHECK_MS);
         }
+        return true;
     }
 }

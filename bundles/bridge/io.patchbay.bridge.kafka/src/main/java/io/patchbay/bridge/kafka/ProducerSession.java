@@ -7,7 +7,6 @@ import io.patchbay.api.bridge.SendResult;
 
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
@@ -16,57 +15,99 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 
-/** A Kafka producer that is used until it fails or its buffered records must be discarded. */
+/**
+ * A Kafka producer that sinks share until it fails, its buffered records must be discarded, or
+ * another producer needs its memory. Thread-safe.
+ */
 class ProducerSession {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The most that a record needs in a batch besides its key, value and headers. */
     private static final int RECORD_OVERHEAD_BYTES = 32;
 
+    // What a producer keeps for good once it has used a topic: metadata, sequence numbers and
+    // metrics.
+    private static final long TOPIC_BYTES = 6 << 10;
+    private static final long PARTITION_BYTES = 600;
+
     /** The content type header name that Kafka tools recognize. */
     static final String CONTENT_TYPE = "content-type";
 
-    protected final Producer<byte[], byte[]> producer;
+    /** Cleared at the end, because idle sinks still refer to the session. */
+    private volatile @Nullable Producer<byte[], byte[]> producer;
+
     final PendingRecords pending;
-    private final BiConsumer<BridgeRecord, SendResult> listener;
     private final AtomicReference<SendResult.@Nullable Failure> abortCause =
             new AtomicReference<>();
+    private final Map<TopicPartition, SendResult.Failure> discardCauses = new ConcurrentHashMap<>();
+    private final Set<String> knownTopics = ConcurrentHashMap.newKeySet();
 
-    private final ClientMemory memory = new ClientMemory();
-    private final Metric totalBytes;
-    private final Metric availableBytes;
-    private volatile Map<TopicPartition, SendResult.Failure> discardCauses = Map.of();
+    /** The senders that are in a batch. */
+    private final Set<Sender> senders = ConcurrentHashMap.newKeySet();
 
-    /** The listener learns of each result of the producer before a waiting sender continues. */
-    ProducerSession(
-            Producer<byte[], byte[]> producer,
-            PendingRecords pending,
-            BiConsumer<BridgeRecord, SendResult> listener) {
-        this.pending = pending;
-        this.listener = listener;
+    private final long reservedBytes;
+    private volatile long lastUseNanos = System.nanoTime();
+    private volatile boolean isRetired;
+
+    private long metadataBytes;
+
+    /** A user of the producer. Called on any thread. */
+    interface Sender {
+        /** Reports a result, before a thread that waits for room continues. */
+        void onResult(BridgeRecord record, SendResult result);
+
+        /** Reports that a record of this sender has ended the session. */
+        void onDisruption();
+    }
+
+    /** Takes over a reservation of {@link ClientMemory#PRODUCERS}. */
+    ProducerSession(Producer<byte[], byte[]> producer, PendingRecords pending, long reservedBytes) {
         this.producer = producer;
-        this.totalBytes = metric(producer, "buffer-total-bytes");
-        this.availableBytes = metric(producer, "buffer-available-bytes");
+        this.pending = pending;
+        this.reservedBytes = reservedBytes;
     }
 
-    private static Metric metric(Producer<?, ?> producer, String name) {
-        return producer.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().equals(name))
-                .findAny()
-                .orElseThrow();
+    protected final Producer<byte[], byte[]> producer() {
+        Producer<byte[], byte[]> current = producer;
+        if (current == null) {
+            throw new IllegalStateException("the Kafka producer is closed");
+        }
+        return current;
     }
 
-    /** Charges the highest use of the buffer so far, because the producer pools its batches. */
-    final void chargeMemory() {
-        long used =
-                ((Number) totalBytes.metricValue()).longValue()
-                        - ((Number) availableBytes.metricValue()).longValue();
-        memory.set(Math.max(memory.bytes(), used));
+    /** Starts a batch, unless the session is ending. */
+    final boolean tryEnter(Sender sender) {
+        senders.add(sender);
+        if (isRetired) {
+            leave(sender);
+            return false;
+        }
+        lastUseNanos = System.nanoTime();
+        return true;
+    }
+
+    final void leave(Sender sender) {
+        senders.remove(sender);
+    }
+
+    /** Returns whether the session is ending or has ended. */
+    final boolean isRetired() {
+        return isRetired;
+    }
+
+    final long lastUseNanos() {
+        return lastUseNanos;
+    }
+
+    /** Waits until all records of the sender have a result, and returns whether they do. */
+    final boolean awaitResults(Sender sender, Duration timeout) throws InterruptedException {
+        return pending.await(() -> pending.olderThan(sender, Duration.ZERO).isEmpty(), timeout);
     }
 
     /** Returns why the session has ended, or {@code null} if it is usable. */
@@ -78,37 +119,54 @@ class ProducerSession {
      * Returns the number of partitions. Throws a {@link TimeoutException} if it is not known yet.
      */
     final int partitionCount(String topic) {
-        return producer.partitionsFor(topic).size();
+        int count = producer().partitionsFor(topic).size();
+        if (!knownTopics.contains(topic)) {
+            chargeTopic(topic, TOPIC_BYTES + count * PARTITION_BYTES);
+        }
+        return count;
+    }
+
+    private synchronized void chargeTopic(String topic, long bytes) {
+        if (producer != null && knownTopics.add(topic)) {
+            metadataBytes += bytes;
+            ClientMemory.PRODUCERS.adjust(bytes);
+        }
+    }
+
+    /** Returns whether the producer must be replaced to make it forget its topics. */
+    final synchronized boolean hasTooManyTopics() {
+        return metadataBytes > reservedBytes / 4 && ClientMemory.PRODUCERS.excess() > 0;
     }
 
     /**
-     * Sends a record. Must be called on the mapping's thread.
+     * Sends a record.
      *
      * @throws TimeoutException if the producer lacks the metadata or buffer space to take the
      *     record
      */
-    CompletionStage<SendResult> send(BridgeRecord record, TopicPartition partition) {
+    CompletionStage<SendResult> send(Sender sender, BridgeRecord record, TopicPartition partition) {
         ProducerRecord<byte[], byte[]> message = toProducerRecord(record, partition.partition());
-        PendingRecords.Ticket ticket = pending.add(partition, size(message));
+        PendingRecords.Ticket ticket = pending.add(sender, partition, size(message));
         var future = new CompletableFuture<SendResult>();
         Thread caller = Thread.currentThread();
         try {
-            producer.send(
-                    message,
-                    (metadata, failure) -> {
-                        if (failure instanceof TimeoutException
-                                && Thread.currentThread().equals(caller)) {
-                            future.completeExceptionally(failure);
-                            return;
-                        }
-                        SendResult result =
-                                failure == null
-                                        ? SendResult.ACCEPTED
-                                        : toFailure(partition, failure);
-                        listener.accept(record, result);
-                        future.complete(result);
-                        pending.remove(ticket, failure == null);
-                    });
+            producer()
+                    .send(
+                            message,
+                            (metadata, failure) -> {
+                                if (failure instanceof TimeoutException
+                                        && Thread.currentThread().equals(caller)) {
+                                    future.completeExceptionally(failure);
+                                    return;
+                                }
+                                SendResult result =
+                                        failure == null
+                                                ? SendResult.ACCEPTED
+                                                : toFailure(sender, partition, failure);
+                                sender.onResult(record, result);
+                                future.complete(result);
+                                pending.remove(ticket, failure == null);
+                            });
             if (future.isCompletedExceptionally()) {
                 throw (TimeoutException) future.exceptionNow();
             }
@@ -148,7 +206,7 @@ class ProducerSession {
         return result;
     }
 
-    private SendResult toFailure(TopicPartition partition, Exception exception) {
+    private SendResult toFailure(Sender sender, TopicPartition partition, Exception exception) {
         SendResult.Failure failure = KafkaErrorClassifier.classify(partition.topic(), exception);
         if (failure.kind() == SendResult.Kind.REFUSED) {
             return failure;
@@ -157,6 +215,9 @@ class ProducerSession {
             return mayReject() ? failure : SendResult.unavailable(failure.cause());
         }
         SendResult.Failure earlier = abortCause();
+        if (earlier == null) {
+            sender.onDisruption();
+        }
         abort(failure.cause());
         return earlier == null ? failure : discardCauses.getOrDefault(partition, earlier);
     }
@@ -168,29 +229,45 @@ class ProducerSession {
 
     /** Closes the producer, so that no buffered record overtakes a failed one. Thread-safe. */
     final void abort(String cause) {
+        isRetired = true;
         if (abortCause.compareAndSet(null, SendResult.unavailable(cause))) {
-            producer.close(Duration.ZERO);
+            try {
+                producer().close(Duration.ZERO);
+            } finally {
+                release();
+            }
         }
     }
 
+    private synchronized void release() {
+        producer = null;
+        knownTopics.clear();
+        ClientMemory.PRODUCERS.adjust(-reservedBytes - metadataBytes);
+    }
+
     /**
-     * Fails the records of some partitions, which requires closing the producer. First waits for
-     * the other partitions, whose records would otherwise be sent twice.
+     * Closes the producer, which is the only way to fail the records of stuck partitions. First
+     * waits up to five seconds for the other senders and partitions, whose records would otherwise
+     * be sent twice. Those senders continue with a new producer meanwhile.
+     *
+     * @param cause the failure of any other record that remains
      */
-    final void discard(Map<TopicPartition, SendResult.Failure> causes) throws InterruptedException {
-        var stuck = new HashSet<>(causes.keySet());
-        stuck.removeIf(partition -> partition.partition() < 0); // may include healthy partitions
-        pending.awaitAllExcept(stuck, CLOSE_TIMEOUT);
-        discardCauses = causes;
-        abort(causes.values().iterator().next().cause());
+    final void retire(Map<TopicPartition, SendResult.Failure> stuck, String cause) {
+        isRetired = true;
+        discardCauses.putAll(stuck);
+        var hopeless = new HashSet<>(discardCauses.keySet());
+        hopeless.removeIf(partition -> partition.partition() < 0); // may include healthy partitions
+        try {
+            pending.await(
+                    () -> abortCause() != null || (senders.isEmpty() && pending.hasOnly(hopeless)),
+                    CLOSE_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            abort(cause);
+        }
     }
 
     /** Marks the end of a batch. */
     void flush() {}
-
-    /** Closes the producer, waiting up to five seconds for in-flight records. */
-    void close() {
-        memory.set(0);
-        producer.close(CLOSE_TIMEOUT);
-    }
 }

@@ -52,9 +52,9 @@ record SinkOptions(
         @Setting(key = "max_linger_ms", byDefault = "2ms")
                 @Description("Time to wait for more records for a batch.")
                 Duration linger,
-        @Setting(key = "max_batch_size", byDefault = "128KiB", max = "32MiB")
-                @Description("Size of a batch.")
-                int batchBytes,
+        @Setting(key = "max_batch_size", max = "32MiB")
+                @Description("Size of a batch. By default 16 to 128 KiB, depending on the heap.")
+                Optional<Integer> batchBytes,
         @Setting(key = "partition_onwire_limit", byDefault = "5", min = "1")
                 @Description("Maximum number of requests in flight per broker.")
                 int inFlightRequests,

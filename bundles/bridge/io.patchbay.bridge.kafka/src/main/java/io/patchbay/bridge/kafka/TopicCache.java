@@ -1,9 +1,13 @@
 package io.patchbay.bridge.kafka;
 
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.internals.Topic;
+
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,11 +18,17 @@ final class TopicCache {
     private static final int MAX_TOPICS = 10_000;
     private static final int REFRESH_WAIT_MS = 200;
 
+    /** The refusals in one batch after which a list of all topics replaces further lookups. */
+    private static final int MAX_REFUSED_LOOKUPS = 8;
+
     private final KafkaClusterClient cluster;
     private final SequencedMap<String, TopicState> states = new LinkedHashMap<>();
     private final Set<String> refusedTopics = new HashSet<>();
     private CompletableFuture<List<TopicState>> refresh =
             CompletableFuture.completedFuture(List.of());
+
+    private Optional<Set<String>> listedTopics = Optional.empty();
+    private boolean hasListed;
 
     TopicCache(KafkaClusterClient cluster) {
         this.cluster = cluster;
@@ -27,7 +37,26 @@ final class TopicCache {
     /** Returns the state of a topic. Blocks if it is not cached. */
     TopicState get(String topic) {
         TopicState state = states.get(topic);
-        return state == null ? load(topic) : state;
+        if (state != null) {
+            return state;
+        }
+        if (!Topic.isValid(topic)) {
+            return TopicState.of(topic, new InvalidTopicException());
+        }
+        return isUnlisted(topic)
+                ? new TopicState(topic, TopicState.Status.UNLISTED, 0, List.of(), true, null)
+                : load(topic);
+    }
+
+    /** Publishers may choose the topics, so a batch can name thousands that do not exist. */
+    private boolean isUnlisted(String topic) {
+        if (!hasListed
+                && refusedTopics.size() >= MAX_REFUSED_LOOKUPS
+                && !cluster.autoCreatesTopics()) {
+            hasListed = true;
+            listedTopics = cluster.listTopics();
+        }
+        return listedTopics.filter(names -> !names.contains(topic)).isPresent();
     }
 
     /** Asks a broker for the state of a topic. Blocks. */
@@ -84,6 +113,8 @@ final class TopicCache {
     void forgetRefusals() {
         refusedTopics.forEach(states::remove);
         refusedTopics.clear();
+        listedTopics = Optional.empty();
+        hasListed = false;
     }
 
     void clear() {

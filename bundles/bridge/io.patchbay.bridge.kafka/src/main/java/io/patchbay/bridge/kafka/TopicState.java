@@ -34,6 +34,8 @@ record TopicState(
         PRESENT,
         MISSING,
         FORBIDDEN,
+        /** Missing or forbidden. */
+        UNLISTED,
         INVALID,
         /** No broker has answered. */
         UNKNOWN
@@ -74,6 +76,10 @@ record TopicState(
             case MISSING -> Optional.of(SendResult.refused("topic " + topic + " does not exist"));
             case FORBIDDEN ->
                     Optional.of(SendResult.refused("not authorized to access topic " + topic));
+            case UNLISTED ->
+                    Optional.of(
+                            SendResult.refused(
+                                    "topic " + topic + " does not exist or is not permitted"));
             case INVALID ->
                     Optional.of(SendResult.rejected("the name of topic " + topic + " is invalid"));
             case PRESENT, UNKNOWN -> Optional.empty();

@@ -10,35 +10,35 @@ import org.apache.kafka.common.TopicPartition;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 
 /**
  * A producer session that sends all records between two flushes in one transaction, so {@code
- * read_committed} consumers see all of them or none. Not thread-safe.
+ * read_committed} consumers see all of them or none. Has only one sender.
  */
 final class TransactionalProducerSession extends ProducerSession {
+    private boolean isInitialized;
     private boolean isInTransaction;
     private final AtomicBoolean hasRejected = new AtomicBoolean();
 
     /** Completes with the outcome of the open transaction. */
     private CompletableFuture<SendResult> commit = new CompletableFuture<>();
 
-    /** Blocks until the transactions of the mapping's previous producer have finished. */
     TransactionalProducerSession(
-            Producer<byte[], byte[]> producer,
-            PendingRecords pending,
-            BiConsumer<BridgeRecord, SendResult> listener) {
-        super(producer, pending, listener);
-        producer.initTransactions();
+            Producer<byte[], byte[]> producer, PendingRecords pending, long reservedBytes) {
+        super(producer, pending, reservedBytes);
     }
 
     @Override
-    CompletionStage<SendResult> send(BridgeRecord record, TopicPartition partition) {
+    CompletionStage<SendResult> send(Sender sender, BridgeRecord record, TopicPartition partition) {
+        if (!isInitialized) {
+            producer().initTransactions(); // waits for those of the mapping's previous producer
+            isInitialized = true;
+        }
         if (!isInTransaction) {
-            producer.beginTransaction();
+            producer().beginTransaction();
             isInTransaction = true;
         }
-        return super.send(record, partition)
+        return super.send(sender, record, partition)
                 .thenCombine(
                         commit,
                         (sent, outcome) -> sent instanceof SendResult.Failure ? sent : outcome);
@@ -60,7 +60,7 @@ final class TransactionalProducerSession extends ProducerSession {
         }
         SendResult outcome = SendResult.ACCEPTED;
         try {
-            producer.commitTransaction();
+            producer().commitTransaction();
         } catch (KafkaException | IllegalStateException e) {
             String cause =
                     "Kafka transaction failed: " + KafkaErrorClassifier.unwrap(e).getMessage();
@@ -70,11 +70,5 @@ final class TransactionalProducerSession extends ProducerSession {
         isInTransaction = false;
         commit.complete(outcome);
         commit = new CompletableFuture<>();
-    }
-
-    @Override
-    void close() {
-        flush();
-        super.close();
     }
 }

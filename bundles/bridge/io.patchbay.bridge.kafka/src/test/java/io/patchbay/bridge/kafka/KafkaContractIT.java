@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
@@ -14,6 +15,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.KafkaCluster;
 import io.patchbay.itests.brokers.TcpProxy;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.testkit.BidirectionalConnectorContract;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.wamp.Dict;
@@ -43,6 +45,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Runs the connector contract, and tests the partial failures that only Kafka has. */
@@ -188,6 +192,105 @@ class KafkaContractIT extends BidirectionalConnectorContract {
                 .containsExactly(
                         SendResult.ACCEPTED,
                         SendResult.refused("not authorized to write to topic " + denied),
+                        SendResult.ACCEPTED);
+    }
+
+    @Test
+    void sharesProducerWithMappingWhoseTopicIsStuck() throws Exception {
+        String doomed = "doomed";
+        admin.createTopics(
+                        List.of(
+                                new NewTopic(
+                                        doomed,
+                                        IntStream.range(0, 48)
+                                                .boxed()
+                                                .collect(
+                                                        Collectors.toMap(
+                                                                i -> i,
+                                                                i ->
+                                                                        List.of(
+                                                                                KafkaCluster
+                                                                                        .FIRST_BROKER))))))
+                .all()
+                .get();
+        String topic = newTopic();
+        BrokerConnection link =
+                open(
+                        Map.of(
+                                "endpoints",
+                                "127.0.0.1:" + proxy.port(),
+                                "properties",
+                                Map.of("buffer.memory", 2 << 20, "client.id", "shared")));
+        Sink stuck = closeAfterTest(link.sink("stuck", ConfigReader.of(Map.of())));
+        Sink healthy = closeAfterTest(link.sink("healthy", ConfigReader.of(Map.of())));
+        deliver(stuck, doomed, List.of("before"));
+        deliver(healthy, topic, List.of("before"));
+        assertThat(producers("shared")).isOne();
+
+        inject(Fault.TOPIC_ABSENT, doomed);
+        List<BridgeRecord> flood =
+                IntStream.range(0, 1000)
+                        .mapToObj(
+                                i ->
+                                        new BridgeRecord(
+                                                "r" + i,
+                                                doomed,
+                                                ("k" + i).getBytes(UTF_8),
+                                                List.of(),
+                                                new byte[10_000],
+                                                null,
+                                                0,
+                                                Dict.EMPTY))
+                        .toList();
+        var failures = new FutureTask<>(() -> send(stuck, flood));
+        Thread.ofPlatform().start(failures);
+        do {
+            assertThat(send(healthy, List.of(record(topic, new byte[100]))))
+                    .containsOnly(SendResult.ACCEPTED);
+        } while (!failures.isDone());
+
+        assertThat(failures.get()).doesNotContain(SendResult.ACCEPTED);
+    }
+
+    @Test
+    void takesTurnsWhenOnlyOneProducerFits() throws Exception {
+        String topic = newTopic();
+        Map<String, Object> settings =
+                Map.of(
+                        "endpoints",
+                        "127.0.0.1:" + proxy.port(),
+                        "properties",
+                        Map.of(
+                                "buffer.memory",
+                                MemoryPolicy.KAFKA_PRODUCERS.bytes() / 2,
+                                "client.id",
+                                "large"));
+        Sink first = openSink(settings);
+        Sink second = openSink(settings);
+
+        for (Sink sink : List.of(first, second, first)) {
+            deliver(sink, topic, List.of("record"));
+            assertThat(producers("large")).isOne();
+        }
+    }
+
+    private static long producers(String clientId) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().contains(clientId + "-producer-"))
+                .count();
+    }
+
+    @Test
+    void refusesManyMissingTopicsFromOneListing() throws Exception {
+        var batch = new ArrayList<BridgeRecord>();
+        for (int i = 0; i < 1000; i++) {
+            batch.add(record("missing-" + i, new byte[1]));
+        }
+        batch.add(record(newTopic(), new byte[1]));
+
+        assertThat(send(openSink(settings()), batch))
+                .endsWith(
+                        SendResult.refused("topic missing-999 does not exist or is not permitted"),
                         SendResult.ACCEPTED);
     }
 

@@ -68,11 +68,11 @@ class WrongPortIT {
         ResponseLimit limit = ResponseLimit.forMetadata();
         ProducerSession producer =
                 new ProducerSettings("out", SinkOptions.of(ConfigReader.of(Map.of())), config)
-                        .open(limit, (record, result) -> {});
+                        .tryOpen(limit);
         try {
             awaitError(limit::recentError, hint);
         } finally {
-            producer.producer.close(Duration.ZERO);
+            producer.abort("closed");
         }
 
         var consumer = ConsumerSettings.of("in", 0, ConfigReader.of(Map.of("topics", "a")), config);

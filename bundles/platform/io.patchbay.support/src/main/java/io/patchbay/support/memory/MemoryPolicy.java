@@ -127,6 +127,9 @@ public enum MemoryPolicy {
     /** One page of dead letters. */
     DEAD_LETTER_PAGE(Kind.CHARGED, 1, 16, 0, mib(16)),
 
+    /** All Kafka producers, with their buffers and metadata. */
+    KAFKA_PRODUCERS(Kind.CHARGED, 1, 4),
+
     /** The default {@code buffer.memory} of a Kafka producer. */
     KAFKA_PRODUCER_BUFFER(Kind.CHARGED, 1, 16, mib(2), mib(32)),
 
