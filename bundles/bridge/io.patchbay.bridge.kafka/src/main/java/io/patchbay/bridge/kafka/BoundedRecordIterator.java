@@ -131,6 +131,7 @@ final class BoundedRecordIterator implements CloseableIterator<Record> {
 
     /** Returns a buffer that begins with the encoded size, and is positioned after it. */
     private ByteBuffer readBody(int size) throws IOException {
+        limits.awaitMemory(size);
         ByteBuffer buffer = allocate(size);
         if (input.readNBytes(buffer.array(), buffer.position(), size) < size) {
             throw new EOFException("the batch ends within a record");

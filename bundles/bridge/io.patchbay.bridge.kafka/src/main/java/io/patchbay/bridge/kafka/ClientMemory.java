@@ -10,6 +10,8 @@ import io.patchbay.support.memory.NodeMemory;
  */
 final class ClientMemory {
     static final ClientMemory PRODUCERS = new ClientMemory(MemoryPolicy.KAFKA_PRODUCERS.bytes());
+    static final ClientMemory CONSUMERS = new ClientMemory(MemoryPolicy.KAFKA_CONSUMERS.bytes());
+    static final ClientMemory FETCHES = new ClientMemory(MemoryPolicy.KAFKA_FETCHES.bytes());
 
     static final String SHORTAGE =
             "waiting for memory: the Kafka clients of this node take turns; increase the heap";

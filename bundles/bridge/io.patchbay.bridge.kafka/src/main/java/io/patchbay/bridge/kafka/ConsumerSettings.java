@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
@@ -44,6 +45,9 @@ record ConsumerSettings(
     /** Time without a heartbeat after which the group reassigns this consumer's partitions. */
     private static final int SESSION_TIMEOUT_MS = 10_000;
 
+    /** Also the interval at which the heartbeat thread of an idle consumer wakes up. */
+    private static final int RETRY_BACKOFF_MS = 500;
+
     static ConsumerSettings of(
             String mapping, int shard, ConfigReader reader, Map<String, Object> clientConfig) {
         SourceOptions options = SourceOptions.of(reader);
@@ -56,6 +60,7 @@ record ConsumerSettings(
         config.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, METADATA_REFRESH_MS);
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS);
+        config.put(ConsumerConfig.RETRY_BACKOFF_MS_CONFIG, RETRY_BACKOFF_MS);
         config.putAll(clientConfig);
         String clientId = clientConfig.get("client.id") + "-" + mapping + "-" + shard;
         config.put(ConsumerConfig.CLIENT_ID_CONFIG, clientId);
@@ -110,19 +115,13 @@ record ConsumerSettings(
         return String.valueOf(config.get(ConsumerConfig.GROUP_ID_CONFIG));
     }
 
-    /** Returns the most that one fetch from each broker returns, apart from oversized batches. */
-    long maxFetchBytes(long brokers, long partitions) {
-        return Math.min(
-                brokers * number(ConsumerConfig.FETCH_MAX_BYTES_CONFIG),
-                partitions * number(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG));
-    }
-
     /** Creates the limit for a fetch response, whose first batch may exceed the fetch size. */
-    ResponseLimit newResponseLimit(LongSupplier bufferedBytes) {
+    ResponseLimit newResponseLimit(LongSupplier bufferedBytes, IntPredicate admission) {
         return new ResponseLimit(
                 number(ConsumerConfig.FETCH_MAX_BYTES_CONFIG)
                         + ClientMemory.batchBytes(maxRecordBytes),
                 bufferedBytes,
+                admission,
                 "raise message_bytes_max if the topic has batches of this size");
     }
 

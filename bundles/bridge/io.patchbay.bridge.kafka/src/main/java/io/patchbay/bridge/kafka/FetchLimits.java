@@ -1,8 +1,10 @@
 package io.patchbay.bridge.kafka;
 
+import io.patchbay.support.memory.MemoryPolicy;
+
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.internals.ClassicKafkaConsumer;
 import org.apache.kafka.clients.consumer.internals.CompletedFetch;
+import org.apache.kafka.clients.consumer.internals.Fetcher;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -11,14 +13,18 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 
 /**
  * Limits the decompressed size of one record and of one poll. Confined to the polling thread once
@@ -32,11 +38,28 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class FetchLimits {
     private static final int ABORTED_TRANSACTION_BYTES = 48;
 
+    private static final int SMALL_POLL_BYTES = 16 << 10;
+
+    /**
+     * Limits the polls that decompress at once, because any response may hold the largest record.
+     */
+    private static final Semaphore LARGE_POLLS =
+            new Semaphore(
+                    (int)
+                            Math.max(
+                                    1,
+                                    MemoryPolicy.BRIDGES.bytes()
+                                            / MemoryPolicy.KAFKA_RECORD.bytes()
+                                            / 2),
+                    true);
+
     private final int maxRecordBytes;
     private final long maxPollBytes;
     private final boolean skipsOversizedRecords;
     private final FetchQueue fetches = new FetchQueue();
     private long pollBytes;
+    private boolean isLargePoll;
+    private @Nullable Fetcher<?, ?> fetcher;
 
     /**
      * Creates the limits.
@@ -58,8 +81,21 @@ final class FetchLimits {
         return skipsOversizedRecords;
     }
 
-    void startPoll() {
+    /** Waits until the poll may allocate a record. */
+    void awaitMemory(long bytes) {
+        if (!isLargePoll && pollBytes + bytes > SMALL_POLL_BYTES) {
+            LARGE_POLLS.acquireUninterruptibly();
+            isLargePoll = true;
+        }
+    }
+
+    /** Must follow each poll, once its records are charged or freed. */
+    void endPoll() {
         pollBytes = 0;
+        if (isLargePoll) {
+            isLargePoll = false;
+            LARGE_POLLS.release();
+        }
     }
 
     void addToPoll(long bytes) {
@@ -89,6 +125,38 @@ final class FetchLimits {
 
     /** Returns the memory that the fetches in the consumer's buffer hold. Thread-safe. */
     long bufferedBytes() {
+        return sizeOf(fetches);
+    }
+
+    /**
+     * Like {@link #bufferedBytes}, with the fetch that is being read. Frees it if it has been read,
+     * which the consumer would leave until the next one.
+     */
+    long retainedBytes() {
+        Object buffer = get(Objects.requireNonNull(fetcher), "fetchBuffer");
+        var retained = new ArrayList<>(fetches);
+        if (get(buffer, "nextInLineFetch") instanceof CompletedFetch current) {
+            if (current.isConsumed()) {
+                set(buffer, "nextInLineFetch", null);
+            } else {
+                retained.add(current);
+            }
+        }
+        long bytes = sizeOf(retained);
+        for (CompletedFetch fetch : retained) {
+            if (get(fetch, "lastRecord") instanceof Record record) {
+                bytes += record.sizeInBytes();
+            }
+        }
+        return bytes;
+    }
+
+    /** Frees all fetches. The positions stay, so the consumer fetches their records again. */
+    void discardFetches() {
+        Objects.requireNonNull(fetcher).clearBufferedDataForUnassignedPartitions(Set.of());
+    }
+
+    private static long sizeOf(Collection<CompletedFetch> fetches) {
         Set<byte[]> responses = Collections.newSetFromMap(new IdentityHashMap<>());
         long bytes = 0;
         for (CompletedFetch fetch : fetches) {
@@ -107,10 +175,8 @@ final class FetchLimits {
 
     /** Applies the limits to a consumer that has not subscribed yet. */
     void install(KafkaConsumer<?, ?> consumer) {
-        Object delegate = get(consumer, "delegate");
-        Object owner =
-                delegate instanceof ClassicKafkaConsumer ? get(delegate, "fetcher") : delegate;
-        set(get(owner, "fetchBuffer"), "completedFetches", fetches);
+        fetcher = (Fetcher<?, ?>) get(get(consumer, "delegate"), "fetcher");
+        set(get(fetcher, "fetchBuffer"), "completedFetches", fetches);
     }
 
     /** Intercepts each fetch response before the consumer reads it. */
@@ -164,6 +230,9 @@ final class FetchLimits {
         }
 
         private Object records(RecordBatch batch, BufferSupplier buffers) {
+            if (!(batch instanceof DefaultRecordBatch)) {
+                awaitMemory(maxRecordBytes);
+            }
             return batch instanceof DefaultRecordBatch current
                     ? new BoundedRecordIterator(current, buffers, firstOffset, FetchLimits.this)
                     : legacyRecords(batch.streamingIterator(buffers, maxRecordBytes));
@@ -192,7 +261,7 @@ final class FetchLimits {
         }
     }
 
-    private static void set(Object target, String name, Object value) {
+    private static void set(Object target, String name, @Nullable Object value) {
         try {
             field(target.getClass(), name).set(target, value);
         } catch (ReflectiveOperationException e) {

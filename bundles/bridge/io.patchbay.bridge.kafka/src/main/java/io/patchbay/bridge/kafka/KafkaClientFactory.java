@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 final class KafkaClientFactory {
     private KafkaClientFactory() {}
 
-    /** Creates a client or a thread. The threads that it starts inherit the limit. */
+    /** Creates or calls a client. The threads that it starts inherit the limit. */
     static <T> T create(ResponseLimit limit, Supplier<T> factory) {
         ResponseLimit.CURRENT.set(limit);
         try {

@@ -58,6 +58,7 @@ final class KafkaClusterClient implements AutoCloseable {
 
     private final ResponseLimit responseLimit = ResponseLimit.forMetadata();
     private final ProducerPool producers = new ProducerPool(responseLimit);
+    private final TopicLookups lookups = new TopicLookups(this::requestTopics);
     private final KafkaHealthCheck healthCheck;
 
     /**
@@ -144,6 +145,14 @@ final class KafkaClusterClient implements AutoCloseable {
 
     /** Asks a broker about topics. The future does not fail, and completes within five seconds. */
     CompletableFuture<List<TopicState>> describeTopics(Collection<String> topics) {
+        return all(
+                topics.stream()
+                        .distinct()
+                        .map(topic -> withTimeout(topic, lookups.lookUp(topic)))
+                        .toList());
+    }
+
+    private CompletableFuture<List<TopicState>> requestTopics(Set<String> topics) {
         var options =
                 new DescribeTopicsOptions()
                         .includeAuthorizedOperations(true)
@@ -157,6 +166,11 @@ final class KafkaClusterClient implements AutoCloseable {
                         .stream()
                         .map(entry -> toState(entry.getKey(), entry.getValue()))
                         .toList();
+        return all(states);
+    }
+
+    private static CompletableFuture<List<TopicState>> all(
+            List<CompletableFuture<TopicState>> states) {
         return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> states.stream().map(CompletableFuture::join).toList());
     }
@@ -184,6 +198,11 @@ final class KafkaClusterClient implements AutoCloseable {
                                         ? TopicState.of(found)
                                         : TopicState.of(topic, failure)));
         // An admin client whose thread has died does not even time out.
+        return withTimeout(topic, state);
+    }
+
+    private static CompletableFuture<TopicState> withTimeout(
+            String topic, CompletableFuture<TopicState> state) {
         return state.completeOnTimeout(
                 TopicState.of(topic, new TimeoutException()),
                 REQUEST_TIMEOUT_MS,

@@ -5,9 +5,7 @@ import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.support.log.LogThrottle;
-import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryPolicy;
-import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -18,7 +16,6 @@ import org.apache.kafka.clients.consumer.InvalidOffsetException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -26,6 +23,7 @@ import org.apache.kafka.common.header.Header;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,19 +31,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Consumes records for one mapping as a member of a consumer group, on a dedicated thread. Only
+ * Consumes records for one mapping as a member of a consumer group, in a {@link PollTask}. Only
  * offsets of records that the handler has accepted are committed: every second, before partitions
  * are revoked, and on close.
  */
-final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
+final class KafkaSource implements Source, ConsumerRebalanceListener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSource.class);
     private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
@@ -53,9 +50,21 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private static final long COMMIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_NAMED_FAULTS = 10;
-    private static final int ERROR_BACKOFF_MS = 1000;
+    private static final long ERROR_BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long UNBLOCK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(15);
-    private static final Duration METADATA_TIMEOUT = Duration.ofMillis(500);
+
+    // The heap of a consumer, which is mostly its metrics.
+    private static final long CONSUMER_BYTES = 112 << 10;
+    private static final long PARTITION_BYTES = 4 << 10;
+
+    /** How long a consumer keeps its thread after a record. */
+    private static final long ACTIVE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * A consumer cannot signal that data has arrived. This many idle ones wait for it on a thread,
+     * and the others poll at intervals.
+     */
+    private static final Semaphore IDLE_THREADS = new Semaphore(8);
 
     private final ConsumerSettings settings;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -64,9 +73,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private final RecordHandler handler;
     private final StartPositions startPositions;
     private final Map<TopicPartition, OffsetTracker> offsetTrackers = new HashMap<>();
-    private final Thread thread;
-    private final MemoryAccount memory =
-            NodeMemory.SHARED.bridges().openUnsheddable("a Kafka consumer");
+    private final PollTask task = new PollTask(this::step);
+    private final FetchMemory memory = new FetchMemory(task::wake);
+    private final PolledRecords polled;
 
     /** The partitions whose next record cannot be read, with the cause. They are paused. */
     private final Map<TopicPartition, String> blockedPartitions = new ConcurrentHashMap<>();
@@ -78,7 +87,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private long nextUnblock;
     private long nextTasks = System.nanoTime();
     private boolean isMember;
-    private boolean hasFetched;
+    private long consumerBytes;
+    private long lastRecordNanos = System.nanoTime() - ACTIVE_NS;
+    private long lastPollNanos = System.nanoTime();
     private boolean isPaused;
     private volatile Faults faults = new Faults("", false);
     private volatile String currentError = "";
@@ -98,21 +109,49 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             ConsumerSettings settings,
             TopicMonitor topics,
             Map<TopicPartition, Long> startOffsets,
-            RecordHandler handler) {
+            RecordHandler handler)
+            throws IOException {
         this.settings = settings;
         this.limits =
                 new FetchLimits(
                         settings.maxRecordBytes(),
-                        MemoryPolicy.KAFKA_FETCH.intBytes(),
+                        MemoryPolicy.KAFKA_FETCH.intBytes() / 8,
                         settings.skipCorruptRecords());
-        this.responseLimit = settings.newResponseLimit(limits::bufferedBytes);
-        this.consumer = settings.open(responseLimit);
+        this.responseLimit = settings.newResponseLimit(limits::bufferedBytes, memory::tryAdmit);
+        this.consumerBytes = consumerBytes(topics.readablePartitions());
+        if (!ClientMemory.CONSUMERS.tryReserve(consumerBytes)) {
+            throw new IOException(
+                    "memory limit reached: the node has no room for another Kafka consumer; increase the heap");
+        }
+        try {
+            this.consumer = settings.open(responseLimit);
+        } catch (RuntimeException | Error e) {
+            chargeConsumer(0);
+            throw e;
+        }
+        this.polled = new PolledRecords(handler, task::wake);
         this.handler = handler;
         this.topics = topics;
         this.lag = new ConsumerLag(consumer);
         this.startPositions = new StartPositions(consumer, topics, settings, handler, startOffsets);
-        Thread.Builder builder = Thread.ofPlatform().daemon().name("kafka-" + settings.name());
-        this.thread = KafkaClientFactory.create(responseLimit, () -> builder.unstarted(this));
+    }
+
+    private static long consumerBytes(int partitions) {
+        return CONSUMER_BYTES + partitions * PARTITION_BYTES;
+    }
+
+    private void chargeConsumer(long bytes) {
+        ClientMemory.CONSUMERS.adjust(bytes - consumerBytes);
+        consumerBytes = bytes;
+    }
+
+    private void closeConsumer(Duration timeout) {
+        try {
+            consumer.close(CloseOptions.timeout(timeout));
+        } finally {
+            memory.close();
+            chargeConsumer(0);
+        }
     }
 
     KafkaSource start() {
@@ -120,15 +159,16 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             limits.install(consumer);
             subscribe();
         } catch (RuntimeException e) {
-            consumer.close(CloseOptions.timeout(Duration.ZERO));
+            closeConsumer(Duration.ZERO);
             throw e;
         }
         reportFaults();
-        thread.start();
+        task.start();
         return this;
     }
 
     private void subscribe() {
+        polled.discard(consumer);
         subscribedTopics = topics.usableTopics();
         settings.subscribe(consumer, subscribedTopics, this);
     }
@@ -141,15 +181,19 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void resume() {
         isPauseRequested = false;
-        LockSupport.unpark(thread);
+        task.wake();
     }
 
-    @Override
-    public void run() {
+    private long step() {
+        return KafkaClientFactory.create(responseLimit, this::pollOrClose);
+    }
+
+    private long pollOrClose() {
         try {
-            while (!isClosed) {
-                pollOnce();
+            if (!isClosed) {
+                return pollOnce();
             }
+            discardRecords();
             trackPositions();
             drainAndCommit(offsetTrackers.keySet());
         } catch (RuntimeException | Error e) {
@@ -159,53 +203,92 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
                     e);
             currentError = "the Kafka consumer has stopped: " + e;
             hasFailed = true;
-        } finally {
-            memory.close();
-            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
         }
+        closeConsumer(CLOSE_TIMEOUT);
+        return PollTask.DONE;
     }
 
-    private void pollOnce() {
+    /** Returns the nanoseconds until the next call. */
+    private long pollOnce() {
         runDueTasks();
-        ConsumerRecords<byte[], byte[]> records;
         try {
             checkTopics();
-            applyPause();
-            limits.startPoll();
-            records = poll();
+            polled.updateReservation(memory.isWaiting());
+            dispatchPolled();
+            // A short pause only delays the next poll. A longer one pauses the partitions, because
+            // the consumer must keep polling to stay in its group.
+            long delay = lastPollNanos + POLL_TIMEOUT.toNanos() - System.nanoTime();
+            if (shouldPause() && delay > 0) {
+                return delay;
+            }
+            if (shouldPause() != isPaused) {
+                isPaused = !isPaused;
+                updatePausedPartitions();
+            }
+            delay = poll();
+            lastPollNanos = System.nanoTime();
             currentError = "";
+            dispatchPolled();
+            return delay;
         } catch (KafkaException e) {
-            handleFailure(e);
-            return;
-        }
-        for (TopicPartition partition : records.partitions()) {
-            hasFetched = true;
-            blockedPartitions.remove(partition);
-            for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
-                track(partition, record.offset(), dispatch(record));
+            return handleFailure(e);
+        } finally {
+            try {
+                updateMemory();
+            } finally {
+                limits.endPoll();
             }
         }
     }
 
-    private ConsumerRecords<byte[], byte[]> poll() {
-        if (settings.pattern() == null && subscribedTopics.isEmpty()) {
-            LockSupport.parkNanos(this, POLL_TIMEOUT.toNanos());
-            return ConsumerRecords.empty();
+    private void dispatchPolled() {
+        while (!handler.isFull()) {
+            ConsumerRecord<byte[], byte[]> record = polled.take();
+            if (record == null) {
+                return;
+            }
+            track(PolledRecords.partitionOf(record), record.offset(), dispatch(record));
         }
+    }
+
+    /** Polls, and returns the nanoseconds until the next poll. */
+    private long poll() {
+        if (settings.pattern() == null && subscribedTopics.isEmpty()) {
+            return POLL_TIMEOUT.toNanos();
+        }
+        // The client would spin on a response that it may not read.
+        boolean mayWait = responseLimit.reservedBytes() > 0 || (!isPaused && !memory.isWaiting());
+        boolean isActive = memory.isHeld() || System.nanoTime() - lastRecordNanos < ACTIVE_NS;
+        boolean hasIdleThread = mayWait && !isActive && IDLE_THREADS.tryAcquire();
+        boolean waits = hasIdleThread || (mayWait && isActive);
         try {
-            return consumer.poll(isPaused ? Duration.ZERO : POLL_TIMEOUT);
+            ConsumerRecords<byte[], byte[]> records =
+                    consumer.poll(waits ? POLL_TIMEOUT : Duration.ZERO);
+            records.partitions().forEach(blockedPartitions::remove);
+            records.forEach(polled::add);
+            if (!records.isEmpty()) {
+                lastRecordNanos = System.nanoTime();
+                return 0;
+            }
+            if (waits || responseLimit.reservedBytes() > 0) {
+                return 0;
+            }
+            return memory.isWaiting() && !memory.isHeld()
+                    ? COMMIT_INTERVAL_NS / 2
+                    : POLL_TIMEOUT.toNanos();
         } catch (InvalidOffsetException e) {
             startPositions.seek(e);
             updatePausedPartitions();
-            return ConsumerRecords.empty();
+            return 0;
         } catch (TopicAuthorizationException e) {
             if (e.unauthorizedTopics().isEmpty()) {
                 throw e;
             }
-            if (!deny(e)) {
-                LockSupport.parkNanos(this, POLL_TIMEOUT.toNanos());
+            return deny(e) ? 0 : POLL_TIMEOUT.toNanos();
+        } finally {
+            if (hasIdleThread) {
+                IDLE_THREADS.release();
             }
-            return ConsumerRecords.empty();
         }
     }
 
@@ -254,8 +337,11 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         trackPositions();
         commitError = tryCommit();
         try {
-            lag.update(isMember && currentError.isEmpty(), topics::isReadable);
-            updateMemory();
+            // The answer would be behind the response that waits for memory.
+            boolean mayAsk = !memory.isWaiting();
+            lag.update(
+                    isMember && currentError.isEmpty(),
+                    partition -> mayAsk && topics.isReadable(partition));
         } catch (KafkaException e) {
             LOG.debug("Mapping {}: failed to query the partitions", settings.name(), e);
         }
@@ -265,16 +351,17 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     /**
      * Makes the positions committable, which also move without a record: at the start, past
-     * transaction markers and past deleted records. All polled records must have been dispatched.
+     * transaction markers and past deleted records.
      */
     private void trackPositions() {
+        Map<TopicPartition, Long> undispatched = polled.firstOffsets();
         for (TopicPartition partition : consumer.assignment()) {
             if (startPositions.isDeferred(partition)) {
                 continue;
             }
             try {
                 long position = consumer.position(partition, Duration.ZERO);
-                tracker(partition).setPosition(position);
+                tracker(partition).setPosition(undispatched.getOrDefault(partition, position));
                 lag.track(partition, tracker(partition).committableOffset(), position);
             } catch (KafkaException e) {
                 LOG.trace(
@@ -302,9 +389,23 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         }
     }
 
+    /** Charges what has been fetched, and frees it if it is stuck while others need the memory. */
     private void updateMemory() {
-        memory.adjust((hasFetched || lag.get() > 0 ? estimateFetchBuffers() : 0) - memory.bytes());
-        hasFetched = false;
+        chargeFetches();
+        if ((shouldPause() || System.nanoTime() - lastRecordNanos > ACTIVE_NS)
+                && memory.mustYield()) {
+            discardRecords();
+        }
+    }
+
+    private void chargeFetches() {
+        memory.set(responseLimit.reservedBytes() + limits.retainedBytes() + polled.bytes());
+    }
+
+    private void discardRecords() {
+        polled.discard(consumer);
+        limits.discardFetches();
+        chargeFetches();
     }
 
     private void retryBlockedPartitions() {
@@ -316,13 +417,14 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         }
     }
 
-    private void handleFailure(KafkaException failure) {
+    /** Returns the nanoseconds until the next poll. */
+    private long handleFailure(KafkaException failure) {
         // Kafka identifies the partition of an unreadable record only in the message.
         String message = String.valueOf(failure.getMessage());
         for (TopicPartition partition : consumer.assignment()) {
             if (message.contains("fetching the next record from " + partition + ". ")) {
                 handleUnreadableRecord(partition, failure);
-                return;
+                return 0;
             }
         }
         String cause = "failed to consume from Kafka: " + KafkaErrorClassifier.describe(failure);
@@ -330,7 +432,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
             LOG.warn("Mapping {}: {}; retrying", settings.name(), cause);
         }
         currentError = cause;
-        backOff();
+        return ERROR_BACKOFF_NS;
     }
 
     /** Skips a corrupt record. Blocks the partition instead if the record may be intact. */
@@ -363,25 +465,6 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         consumer.pause(List.of(partition));
     }
 
-    /** Returns the size of one buffered fetch from each broker that leads an assigned partition. */
-    private long estimateFetchBuffers() {
-        Set<TopicPartition> assignment = consumer.assignment();
-        long brokers =
-                assignment.stream()
-                        .filter(topics::isReadable)
-                        .map(TopicPartition::topic)
-                        .distinct()
-                        .flatMap(topic -> consumer.partitionsFor(topic, METADATA_TIMEOUT).stream())
-                        .filter(
-                                info ->
-                                        assignment.contains(
-                                                new TopicPartition(info.topic(), info.partition())))
-                        .map(PartitionInfo::leader)
-                        .distinct()
-                        .count();
-        return settings.maxFetchBytes(brokers, assignment.size());
-    }
-
     @Override
     public Optional<String> currentError() {
         Optional<String> error =
@@ -391,7 +474,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public Optional<String> partialError() {
-        return faults.textIf(false);
+        return faults.textIf(false).or(memory::currentError);
     }
 
     @Override
@@ -402,28 +485,6 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public long lag() {
         return lag.get();
-    }
-
-    private void backOff() {
-        try {
-            Thread.sleep(ERROR_BACKOFF_MS);
-        } catch (InterruptedException e) {
-            isClosed = true;
-        }
-    }
-
-    /**
-     * Applies back-pressure. A short pause only delays the next poll; a longer one pauses the
-     * partitions, because the consumer must keep polling to stay in its group.
-     */
-    private void applyPause() {
-        if (shouldPause()) {
-            LockSupport.parkNanos(this, POLL_TIMEOUT.toNanos());
-        }
-        if (shouldPause() != isPaused) {
-            isPaused = !isPaused;
-            updatePausedPartitions();
-        }
     }
 
     /**
@@ -442,7 +503,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     private boolean shouldPause() {
-        return isPauseRequested || handler.isFull();
+        return isPauseRequested || handler.isFull() || polled.isBlocked();
     }
 
     private CompletionStage<Void> dispatch(ConsumerRecord<byte[], byte[]> record) {
@@ -561,6 +622,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
         isMember = true;
+        chargeConsumer(consumerBytes(consumer.assignment().size()));
         lag.retainAssigned();
         blockedPartitions.keySet().retainAll(consumer.assignment());
         updatePausedPartitions();
@@ -575,6 +637,7 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
         isMember = false;
+        polled.discard(consumer);
         startPositions.onPartitionsLost(partitions);
         partitions.forEach(offsetTrackers::remove);
     }
@@ -582,9 +645,9 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     @Override
     public void close() {
         isClosed = true;
-        LockSupport.unpark(thread);
+        task.wake();
         try {
-            thread.join(DRAIN_TIMEOUT_NS / 1_000_000 + 2 * CLOSE_TIMEOUT.toMillis());
+            task.join(CLOSE_TIMEOUT.multipliedBy(2).plusNanos(DRAIN_TIMEOUT_NS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

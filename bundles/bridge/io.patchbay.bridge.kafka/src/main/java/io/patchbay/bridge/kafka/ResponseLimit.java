@@ -5,6 +5,7 @@ import io.patchbay.support.memory.MemoryPolicy;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,6 +25,7 @@ public final class ResponseLimit {
 
     private final long maxBytes;
     private final LongSupplier bufferedBytes;
+    private final IntPredicate admission;
     private long reservedBytes;
     private final String remedy;
     private volatile String error = "";
@@ -33,9 +35,12 @@ public final class ResponseLimit {
      * Creates a limit.
      *
      * @param bufferedBytes the size of the complete responses that the client still holds
+     * @param admission reserves the memory for a response of a given size from the node
      * @param remedy what an operator can do about a response that is too large
      */
-    ResponseLimit(long maxBytes, LongSupplier bufferedBytes, String remedy) {
+    ResponseLimit(
+            long maxBytes, LongSupplier bufferedBytes, IntPredicate admission, String remedy) {
+        this.admission = admission;
         this.bufferedBytes = bufferedBytes;
         this.maxBytes = maxBytes;
         this.remedy = remedy;
@@ -46,6 +51,7 @@ public final class ResponseLimit {
         return new ResponseLimit(
                 MemoryPolicy.KAFKA_FETCH.intBytes(),
                 () -> 0,
+                length -> true,
                 "check that it is a Kafka listener, or raise the heap size");
     }
 
@@ -64,11 +70,16 @@ public final class ResponseLimit {
     public synchronized boolean tryReserve(int length) throws IOException {
         check(length, maxBytes, remedy);
         long threshold = length <= SMALL_BYTES ? 3 * maxBytes : maxBytes;
-        if (reservedBytes + bufferedBytes.getAsLong() >= threshold) {
+        if (reservedBytes + bufferedBytes.getAsLong() >= threshold || !admission.test(length)) {
             return false;
         }
         reservedBytes += length;
         return true;
+    }
+
+    /** Returns the size of the responses that are being read. */
+    synchronized long reservedBytes() {
+        return reservedBytes;
     }
 
     /** Ends a reservation, once the response is complete or its connection is closed. */

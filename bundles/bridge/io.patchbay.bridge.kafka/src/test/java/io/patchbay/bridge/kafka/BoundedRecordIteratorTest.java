@@ -44,7 +44,7 @@ class BoundedRecordIteratorTest {
             Record deferred = records.next();
             assertThatThrownBy(deferred::key).isInstanceOf(SerializationException.class);
 
-            limits.startPoll();
+            limits.endPoll();
 
             assertThat(deferred.key()).isNull();
             assertThat(deferred.value().remaining()).isEqualTo(900);

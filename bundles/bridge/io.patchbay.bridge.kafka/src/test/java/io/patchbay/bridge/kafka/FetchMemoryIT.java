@@ -48,7 +48,8 @@ class FetchMemoryIT {
         var requests = new Phaser(BROKERS + 1);
         try (var cluster = new FakeKafkaCluster(BROKERS);
                 var consumer = assignAll(cluster)) {
-            ResponseLimit.CURRENT.set(new ResponseLimit(MAX_RESPONSE_BYTES, buffered, ""));
+            ResponseLimit.CURRENT.set(
+                    new ResponseLimit(MAX_RESPONSE_BYTES, buffered, length -> true, ""));
             cluster.answer(
                     ApiKeys.FETCH,
                     request -> {
@@ -102,8 +103,9 @@ class FetchMemoryIT {
     private List<Integer> pollEachPartition(KafkaConsumer<byte[], byte[]> consumer) {
         var polls = new ArrayList<Integer>();
         while (consumer.paused().size() < BROKERS) {
-            limits.startPoll();
+
             var records = consumer.poll(Duration.ofMinutes(1));
+            limits.endPoll();
             assertThat(records).isNotEmpty();
             polls.add(records.count());
             consumer.pause(records.partitions());

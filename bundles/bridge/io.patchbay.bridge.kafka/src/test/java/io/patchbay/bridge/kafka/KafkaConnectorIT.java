@@ -18,6 +18,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.TokenServer;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.wamp.Dict;
 
@@ -36,9 +37,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 class KafkaConnectorIT {
     @Test
@@ -557,6 +561,55 @@ class KafkaConnectorIT {
             handler.awaitPayload(large);
             await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
             handler.acks.forEach(ack -> ack.complete(null));
+        }
+    }
+
+    @Test
+    void freesAndRefetchesRecordsThatWaitForMemory() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var recorder = new RecordingRecordHandler(true);
+        var room = new Semaphore(3);
+        var handler =
+                new RecordHandler() {
+                    @Override
+                    public boolean tryReserve(long bytes, Runnable onAvailable) {
+                        return room.tryAcquire();
+                    }
+
+                    @Override
+                    public CompletionStage<Void> accept(BridgeRecord record) {
+                        return recorder.accept(record);
+                    }
+
+                    @Override
+                    public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
+                        throw new AssertionError(cause);
+                    }
+                };
+        List<String> values = IntStream.range(0, 10).mapToObj(i -> i + "x".repeat(20_000)).toList();
+        long share = MemoryPolicy.KAFKA_FETCHES.bytes();
+        var patiently = await().atMost(Duration.ofMinutes(1));
+
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            for (String value : values) {
+                send(sink, KafkaFixture.record(topic, "k", value));
+            }
+            try (Source source = connection.source(topic, 0, options("topics", topic), handler)) {
+                patiently.until(
+                        () -> KafkaFixture.committedOffset("patchbay-" + topic, topic) == 3);
+                ClientMemory.FETCHES.adjust(2 * share);
+                try {
+                    patiently.until(() -> ClientMemory.FETCHES.excess() == share);
+                    room.release(100);
+                    patiently.until(
+                            source::partialError, Optional.of(ClientMemory.SHORTAGE)::equals);
+                } finally {
+                    ClientMemory.FETCHES.adjust(-2 * share);
+                }
+
+                assertThat(recorder.awaitRecords(10).payloads()).isEqualTo(values);
+            }
         }
     }
 

@@ -54,7 +54,8 @@ class WrongPortIT {
         "7fffffff, plain, a response of 2147483647 bytes",
         "80000000, none, a response of 2147483648 bytes"
     })
-    void everyClientRejectsTheAnswerWithHint(String answer, String sasl, String hint) {
+    void everyClientRejectsTheAnswerWithHint(String answer, String sasl, String hint)
+            throws IOException {
         answerWith(answer);
         if (!sasl.equals("none")) {
             settings.putAll(Map.of("sasl", sasl, "username", "joe", "password", "secret"));

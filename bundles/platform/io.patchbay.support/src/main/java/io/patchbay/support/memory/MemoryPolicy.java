@@ -133,6 +133,12 @@ public enum MemoryPolicy {
     /** The default {@code buffer.memory} of a Kafka producer. */
     KAFKA_PRODUCER_BUFFER(Kind.CHARGED, 1, 16, mib(2), mib(32)),
 
+    /** The objects of all Kafka consumers. Further ones are not created. */
+    KAFKA_CONSUMERS(Kind.CHARGED, 1, 4),
+
+    /** What all Kafka consumers have fetched and not yet passed to their mappings. */
+    KAFKA_FETCHES(Kind.CHARGED, 1, 10),
+
     /** The default {@code fetch.max.bytes} of a Kafka consumer, which applies to each broker. */
     KAFKA_FETCH(Kind.CHARGED, 1, 48, mib(1), mib(8)),
 

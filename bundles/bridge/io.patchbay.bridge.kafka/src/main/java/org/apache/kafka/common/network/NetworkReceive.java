@@ -18,6 +18,9 @@ import java.nio.channels.ScatteringByteChannel;
  * SASL. It has only the members that clients use.
  */
 public final class NetworkReceive implements Receive {
+    /** The JDK keeps a direct buffer for each thread that is as large as its largest read. */
+    private static final int MAX_READ_BYTES = 64 << 10;
+
     private final ResponseLimit limit = ResponseLimit.current();
     private final String source;
     private final ByteBuffer prefix = ByteBuffer.allocate(Integer.BYTES);
@@ -49,7 +52,11 @@ public final class NetworkReceive implements Receive {
             }
             body = ByteBuffer.allocate(length());
         }
-        count += read(channel, body);
+        do {
+            body.limit(body.position() + Math.min(MAX_READ_BYTES, length() - body.position()));
+            count += read(channel, body);
+        } while (!body.hasRemaining() && body.position() < length());
+        body.limit(length());
         if (complete()) {
             release();
         }
