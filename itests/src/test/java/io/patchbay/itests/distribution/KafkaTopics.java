@@ -46,12 +46,19 @@ final class KafkaTopics {
 
     /** Creates topics with one partition each. */
     void create(List<String> topics) throws Exception {
+        create(topics, 1);
+    }
+
+    void create(List<String> topics, int partitions) throws Exception {
         Map<String, String> config =
                 Map.of("max.message.bytes", Integer.toString(MAX_RECORD_BYTES));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", endpoint))) {
             admin.createTopics(
                             topics.stream()
-                                    .map(name -> new NewTopic(name, 1, (short) 1).configs(config))
+                                    .map(
+                                            name ->
+                                                    new NewTopic(name, partitions, (short) 1)
+                                                            .configs(config))
                                     .toList())
                     .all()
                     .get();
