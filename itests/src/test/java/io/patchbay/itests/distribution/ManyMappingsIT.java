@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.MqttBroker;
 import io.patchbay.itests.brokers.MqttWireClient;
 import io.patchbay.itests.client.Caller;
@@ -12,6 +16,9 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.testsupport.TestCertificate;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Starts a node with more mappings than fit, and with more waiting records than its heap could
@@ -68,6 +76,7 @@ class ManyMappingsIT {
 
     private final RouterProcess router = new RouterProcess("-Xmx" + HEAP_MIB + "m");
     private WebhookServer webhooks;
+    private KafkaTopics kafka;
     private Caller client;
 
     @TempDir private Path folder;
@@ -90,7 +99,11 @@ class ManyMappingsIT {
         router.withFeature("mqtt", true);
         addLink("mqtt", "endpoint", "127.0.0.1:" + mqtt.port());
 
+        Sender toKafka = startKafka(identity);
+
         return List.of(
+                outbound("kafka"),
+                inbound("kafka", toKafka),
                 outbound("http"),
                 outbound("mqtt"),
                 inbound(
@@ -100,10 +113,41 @@ class ManyMappingsIT {
                                         MqttWireClient.Message.of(topic, '"' + text + '"'))));
     }
 
+    private Sender startKafka(TestCertificate identity) throws Exception {
+        KafkaBroker broker =
+                closeLater(
+                        KafkaBroker.start(
+                                Files.createDirectory(folder.resolve("kafka")),
+                                identity.certificate(),
+                                identity.key()));
+        router.withFeature("kafka", true);
+        addLink("kafka", "endpoints", broker.plainEndpoint());
+        kafka = new KafkaTopics(broker);
+        kafka.create(List.of("out"), 48);
+        KafkaTopics.Reader reader = closeLater(kafka.read("out"));
+        var count = new AtomicInteger();
+        receive(
+                () -> {
+                    List<BridgeRecord> records = reader.records();
+                    if (records.size() == count.get()) {
+                        throw new SocketTimeoutException();
+                    }
+                    return new String(records.get(count.getAndIncrement()).payload(), UTF_8);
+                });
+        var text = new StringSerializer();
+        var producer =
+                closeLater(
+                        new KafkaProducer<>(
+                                Map.of("bootstrap.servers", broker.plainEndpoint()), text, text));
+        return (topic, value) ->
+                producer.send(new ProducerRecord<>(topic, '"' + value + '"')).get();
+    }
+
     @Test
     void reportsShortageAndLosesNothing() throws Exception {
         assumeTrue(MqttBroker.checkMosquitto());
         configure(routes());
+        kafka.create(mappings.keySet().stream().filter(it -> it.endsWith("kafka_in")).toList());
         closeLater(router).start();
         client = join();
         List<String> running = awaitStarted();
@@ -194,7 +238,8 @@ class ManyMappingsIT {
                 new ProcessBuilder(jcmd, Long.toString(router.handle().pid()), "Thread.print")
                         .start()
                         .inputReader()) {
-            long count = dump.lines().filter(line -> line.startsWith("\"bridge-")).count();
+            long count =
+                    dump.lines().filter(line -> line.matches("\"(bridge-|kafka-poll).*")).count();
             assertThat(count).as("the threads of the links").isPositive();
             return count;
         }
@@ -264,18 +309,20 @@ class ManyMappingsIT {
 
     /** Collects records in the background until their connection is closed. */
     private void receive(Callable<String> next) {
-        Thread.startVirtualThread(
-                () -> {
-                    while (true) {
-                        try {
-                            onReceived(next.call());
-                        } catch (SocketTimeoutException e) {
-                            // The destination is idle.
-                        } catch (Exception | AssertionError closed) {
-                            return;
-                        }
-                    }
-                });
+        Thread.ofPlatform()
+                .daemon()
+                .start(
+                        () -> {
+                            while (true) {
+                                try {
+                                    onReceived(next.call());
+                                } catch (SocketTimeoutException e) {
+                                    // The destination is idle.
+                                } catch (Exception | AssertionError closed) {
+                                    return;
+                                }
+                            }
+                        });
     }
 
     private void onReceived(String text) {
