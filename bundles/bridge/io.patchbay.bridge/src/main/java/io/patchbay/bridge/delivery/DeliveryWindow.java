@@ -186,6 +186,16 @@ public final class DeliveryWindow<T> {
         }
     }
 
+    /** Skips the wait before the first probe, because an earlier window has already waited. */
+    public void probeEarly() {
+        model.probeEarly();
+    }
+
+    /** Returns whether a few more attempts will bring the verdict on the oldest record. */
+    public boolean hasSuspect() {
+        return !unfinished.isEmpty() && model.needsAttempt(unfinished.getFirst().history, true);
+    }
+
     /** Returns the oldest unfinished record, if any. */
     public @Nullable T oldest() {
         return unfinished.isEmpty() ? null : unfinished.getFirst().record;

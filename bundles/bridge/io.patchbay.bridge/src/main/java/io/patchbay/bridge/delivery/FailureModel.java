@@ -159,6 +159,11 @@ final class FailureModel {
         rejectionsLeft = 0;
     }
 
+    /** Allows probes right after the next failure. */
+    void probeEarly() {
+        expectsFaultyRecords = true;
+    }
+
     void onSend(History record) {
         record.sentTick = ++clock;
         record.followsSuccess = hasNewEvidence(record);

@@ -53,6 +53,7 @@ final class OutboxDispatcher {
 
     private static final long LINGER_NANOS = 500_000;
 
+    private static final int YIELDS_PER_PROBE = 5;
     private static final long IDLE_NANOS = 1_000_000_000;
     private static final long EMPTY_NANOS = 3_500_000_000L;
 
@@ -103,6 +104,9 @@ final class OutboxDispatcher {
 
     private long firstFailureNanos;
 
+    /** How often the window has been given up since the last progress. */
+    private int yields;
+
     /** The end of the delay that the last failure has requested, which outlasts the window. */
     private long retryAfterNanos;
 
@@ -152,7 +156,7 @@ final class OutboxDispatcher {
 
         @Override
         public boolean isQueueFilling() {
-            return outbox.bytes() > maxQueueBytes / 2;
+            return isProbingTurn() || outbox.bytes() > maxQueueBytes / 2;
         }
 
         /** A journal frees no space behind its oldest unfinished event. */
@@ -258,7 +262,8 @@ final class OutboxDispatcher {
 
     private boolean mustYield() {
         return firstFailure != null
-                && policy.isAtLeastOnce()
+                && !(isProbingTurn() && window.hasSuspect())
+                && (policy.isAtLeastOnce() || turn.isHeld())
                 && (System.nanoTime() - firstFailureNanos > YIELD_NANOS
                         || (firstFailure.kind() == SendResult.Kind.UNAVAILABLE
                                 && turn.isHeld()
@@ -267,17 +272,29 @@ final class OutboxDispatcher {
                 && TurnQueue.OUTBOUND.hasWaiters();
     }
 
-    /** Forgets the events in memory, which are read from the queue again. */
+    /**
+     * Forgets the events in memory, which are read from the queue again unless it is in memory
+     * itself.
+     */
     private void yieldMemory(SendResult.Failure cause) throws IOException {
         Stall stall = window.stall();
         releaseAll();
-        outbox.rewind();
+        stats.droppedAtMostOnce.add(outbox.rewind());
+        yields = yieldedStall == null ? 1 : yields + 1;
         yieldedStall = stall != null ? stall : new Stall(cause.cause(), false);
         window =
                 new DeliveryWindow<>(
                         new WindowOwner(), policy, isPipelined, stats, System::nanoTime);
         window.distrust(); // the count of rejections must not start again
+        if (isProbingTurn()) {
+            window.probeEarly();
+        }
         lookAhead = new LookAhead(outbox, converter, window, this::send, this::wake);
+    }
+
+    /** A turn is shorter than the usual wait for a probe, so some turns probe at once. */
+    private boolean isProbingTurn() {
+        return yieldedStall != null && yields % YIELDS_PER_PROBE == 0;
     }
 
     private void releaseAll() {

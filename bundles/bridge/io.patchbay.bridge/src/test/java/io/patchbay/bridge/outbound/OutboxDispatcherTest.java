@@ -207,6 +207,47 @@ class OutboxDispatcherTest {
     }
 
     @Test
+    @Timeout(60)
+    void findsBadEventWhileAnotherMappingWaitsForMemory() throws Exception {
+        for (String value : List.of("0", "1")) {
+            outbox.add(
+                    List.of(
+                            new QueuedEvent(
+                                    "topic",
+                                    1,
+                                    1,
+                                    Dict.EMPTY,
+                                    Payload.of(0L, value, "x".repeat(900_000)))));
+        }
+        OutboxDispatcher dispatcher =
+                newDispatcher(
+                        record ->
+                                CompletableFuture.completedStage(
+                                        text(record).equals("0")
+                                                ? SendResult.retry("500")
+                                                : SendResult.ACCEPTED),
+                        POLICY);
+        var holder = new BufferAccount("holder");
+        TurnQueue.Turn waiter = TurnQueue.OUTBOUND.newTurn(() -> {});
+        long limit = NodeMemory.SHARED.bridges().limit();
+        try {
+            holder.tryAdd(limit, TurnQueue.OUTBOUND.newTurn(() -> {}), false);
+            holder.add(1 - limit); // keeps the turn
+            new BufferAccount("waiter").tryAdd(limit, waiter, true);
+            for (long nanos = 0;
+                    deadLetters.size() == 0 && !Thread.interrupted();
+                    nanos = dispatcher.poll()) {
+                LockSupport.parkNanos(nanos);
+            }
+        } finally {
+            waiter.stopWaiting();
+            holder.add(-holder.bytes());
+            dispatcher.drain();
+        }
+        assertThat(deadLetters.size()).isEqualTo(1);
+    }
+
+    @Test
     void honorsRequestedDelayAfterGivingUpMemory() throws Exception {
         publish(2000, 1);
         var attempts = new AtomicInteger();
