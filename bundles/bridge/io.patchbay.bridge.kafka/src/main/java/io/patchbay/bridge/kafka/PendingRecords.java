@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -41,6 +42,9 @@ final class PendingRecords {
         final BitSet writable = new BitSet();
 
         long bytes;
+
+        /** Wakes only the senders of this topic, because hundreds may wait for other topics. */
+        CountDownLatch nextChange = new CountDownLatch(1);
 
         /** Returns for how long all partitions with records have been waiting. */
         long ageNanos() {
@@ -93,21 +97,27 @@ final class PendingRecords {
      * and stalled. Also waits for the result of a partition's first record, so that a permission
      * granted meanwhile does not let the second one overtake it.
      */
-    synchronized boolean awaitRoom(TopicPartition partition) throws InterruptedException {
-        Topic topic = topic(partition);
+    boolean awaitRoom(TopicPartition partition) throws InterruptedException {
         while (true) {
-            Backlog backlog = topic.backlogs.get(partition);
-            boolean isFull = isFull(topic, backlog);
-            if (!isFull && (backlog == null || topic.writable.get(partition.partition() + 1))) {
-                return true;
+            CountDownLatch change;
+            long remaining;
+            synchronized (this) {
+                Topic topic = topic(partition);
+                Backlog backlog = topic.backlogs.get(partition);
+                boolean isFull = isFull(topic, backlog);
+                if (!isFull && (backlog == null || topic.writable.get(partition.partition() + 1))) {
+                    return true;
+                }
+                remaining =
+                        STALL_TIME.toNanos()
+                                - (backlog == null ? topic.ageNanos() : backlog.ageNanos());
+                if (remaining <= 0) {
+                    return !isFull;
+                }
+                change = topic.nextChange;
             }
-            long remaining =
-                    STALL_TIME.toNanos()
-                            - (backlog == null ? topic.ageNanos() : backlog.ageNanos());
-            if (remaining <= 0) {
-                return !isFull;
-            }
-            TimeUnit.NANOSECONDS.timedWait(this, remaining);
+            @SuppressWarnings("unused") // the next pass checks the state either way
+            boolean hasChanged = change.await(remaining, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -152,8 +162,9 @@ final class PendingRecords {
             topic.backlogs.remove(ticket.partition);
             charge(topic, -partitionBytes);
         }
-        if (wasBlocked || backlog.tickets.isEmpty()) {
-            notifyAll();
+        if ((wasBlocked && !isFull(topic, backlog)) || backlog.tickets.isEmpty()) {
+            topic.nextChange.countDown();
+            topic.nextChange = new CountDownLatch(1);
         }
     }
 
