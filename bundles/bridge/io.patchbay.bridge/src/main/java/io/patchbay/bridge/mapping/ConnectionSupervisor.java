@@ -63,6 +63,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
      */
     private volatile int version;
 
+    private int connectorVersion;
     private volatile int openedVersion;
     private volatile long openedAtNanos;
     private volatile @Nullable SupervisedConnection connection;
@@ -123,6 +124,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
                                 : new ResolvedSettings(newSpec.settings(), secretResolver);
             }
             spec = newSpec;
+            connectorVersion += newConnector == connector ? 0 : 1;
             connector = newConnector;
             executor =
                     newConnector == null
@@ -391,8 +393,15 @@ public final class ConnectionSupervisor implements AutoCloseable {
     }
 
     /** Identifies the latest connection without keeping the classes of its connector loaded. */
-    public int openedVersion() {
+    int openedVersion() {
         return openedVersion;
+    }
+
+    /**
+     * Returns a number that grows whenever the connector is replaced, and is 0 before the first.
+     */
+    public synchronized int connectorVersion() {
+        return connectorVersion;
     }
 
     /** Returns the age of the latest connection. */

@@ -72,10 +72,10 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     private volatile boolean hasFailed;
 
     /**
-     * The version of the link with which the mapping started. A later one may have a connector that
-     * rejects everything and is about to be rolled back. Confined to the mapping's task.
+     * The version of the connector with which the mapping started. A later one may reject
+     * everything until it is rolled back. Confined to the mapping's task.
      */
-    private int trustedLinkVersion;
+    private int trustedConnectorVersion;
 
     private volatile String overdueResult = "";
     private volatile @Nullable Outbox outbox;
@@ -311,9 +311,9 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                         stats,
                         failed,
                         this::signal);
-        if (trustedLinkVersion == 0) {
-            trustedLinkVersion = link.openedVersion();
-        } else if (trustedLinkVersion != link.openedVersion()) {
+        if (trustedConnectorVersion == 0) {
+            trustedConnectorVersion = link.connectorVersion();
+        } else if (trustedConnectorVersion != link.connectorVersion()) {
             dispatcher.distrust();
         }
         onOpened();
