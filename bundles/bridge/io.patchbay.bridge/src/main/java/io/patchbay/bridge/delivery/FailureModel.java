@@ -202,8 +202,7 @@ final class FailureModel {
         }
         boolean isFaulty =
                 switch (kind) {
-                    case REJECTED ->
-                            record.isSuspect || (record.failures == 1 && rejectionsLeft-- > 0);
+                    case REJECTED -> record.isSuspect || rejectionsLeft-- > 0;
                     case REFUSED ->
                             (isRunConfirmed && rejectionsLeft-- > 0)
                                     || (record.isSuspect && strike(record, context));
@@ -247,9 +246,11 @@ final class FailureModel {
         }
         // Evidence about one kind of failure says nothing about another.
         record.isSuspect = record.followsSuccess || (record.isSuspect && record.faultKind == kind);
+        // Rejections often arrive ahead of the successes of records that were sent after them.
+        long firstTick = kind == Kind.REJECTED ? record.sentTick : clock;
         record.evidenceTick =
                 record.faultKind == null
-                        ? clock
+                        ? firstTick
                         : Math.max(record.evidenceTick, record.successTickAtSend);
         record.faultKind = kind;
         unexplainedFailures += record.isSuspect ? 0 : 1;

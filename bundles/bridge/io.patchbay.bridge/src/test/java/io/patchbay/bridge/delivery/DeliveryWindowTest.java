@@ -404,6 +404,16 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
+    void deadLettersRejectionsThatArriveBeforeTheSuccessesAroundThem() {
+        open(UNIQUE, 0);
+        failWith(Kind.REJECTED, record -> record % 5 != 0);
+        latency = record -> record % 5 == 0 ? 50 * MILLI : MILLI;
+        run(50, 10);
+        assertThat(deadLetters).hasSize(40);
+        assertThat(window.stall()).isNull();
+    }
+
+    @Test
     void limitsRate() {
         open(UNIQUE, 100);
         run(5000, 10);
