@@ -237,6 +237,7 @@ abstract class FaultRoute implements AutoCloseable {
             } else if (!isAbsent && !callees.containsKey(topic)) {
                 Client callee = fixture.join();
                 callee.request(Wamp.REGISTER, Map.of(), cell.name() + "." + topic);
+                callee.expect(Wamp.REGISTERED);
                 callees.put(topic, callee);
                 readInBackground(() -> answer(callee));
             }
@@ -253,9 +254,7 @@ abstract class FaultRoute implements AutoCloseable {
 
     private void answer(Client callee) throws IOException {
         List<Object> call = receive(callee);
-        if ((long) call.getFirst() == Wamp.REGISTERED) {
-            return;
-        }
+
         if (!cell.isAtCallee() || !mustFail(call.get(4))) {
             accept(call.get(4));
             callee.send(Wamp.YIELD, call.get(1), Map.of());

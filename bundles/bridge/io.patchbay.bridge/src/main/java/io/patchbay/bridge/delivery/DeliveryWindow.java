@@ -466,10 +466,10 @@ public final class DeliveryWindow<T> {
             Delivery<T> head = queue.head();
             if (head.history.kind() == null) {
                 resume(queue);
-            } else if (mustEvict(queue, now)) {
-                evictHead(queue);
-                advance(queue, now);
             } else {
+                if (mustEvict(queue, now)) {
+                    nextReviewNanos = now; // which evicts from the oldest stuck key first
+                }
                 boolean isDue = model.needsAttempt(head.history, isUrgent(head));
                 schedule(queue, isDue ? now : now + model.retryDelayNanos(head.history));
             }

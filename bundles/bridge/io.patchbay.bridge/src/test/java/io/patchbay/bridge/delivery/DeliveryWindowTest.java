@@ -325,6 +325,18 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
+    void evictsTheOldestWaitingRecordInsteadOfOneThatFailedOnce() {
+        open(UNIQUE, 0);
+        maxWaiting = 10;
+        int[] failures = {0};
+        failWith(Kind.UNAVAILABLE, record -> record < 10 || failures[0]++ == 0);
+        run(10, 10);
+        run(1, 2);
+        assertThat(deadLetters).hasSize(1);
+        assertThat(delivered).containsExactly(10);
+    }
+
+    @Test
     void drainsBacklogAtThePaceOfSerialReceiver() {
         open(UNIQUE, 0);
         long[] busyUntil = {0};
