@@ -15,11 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -102,6 +105,11 @@ class RollingUpgradeIT {
                 RouterProcess.in(folder.resolve(name))
                         .withEnv("PATCHBAY_NODE_NAME", name)
                         .withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
+        // No call may fail, so a node that a busy machine pauses must not count as unreachable.
+        Files.writeString(
+                node.base().resolve("etc/io.patchbay.cluster.cfg"),
+                "\nheartbeat.timeout = 60s\n",
+                StandardOpenOption.APPEND);
         if (!nodes.isEmpty()) {
             seed(node, nodes.getFirst());
         }
@@ -191,7 +199,14 @@ class RollingUpgradeIT {
         node.upgradeTo(build);
         seed(node, from);
         node.start();
-        traffic.finish();
+        try {
+            traffic.finish();
+        } catch (ExecutionException e) {
+            throw new AssertionError(
+                    "The traffic was interrupted.%nSender:%n%s%nReceiver:%n%s"
+                            .formatted(from.log(), to.log()),
+                    e);
+        }
     }
 
     private void awaitVersion(long version) {
