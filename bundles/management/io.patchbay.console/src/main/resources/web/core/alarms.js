@@ -21,6 +21,8 @@ const PROBLEM_PAGES = {
   relay_down: 'relays',
   bundle_failed: 'bundles',
   bundles_differ: 'bundles',
+  data_incomplete: 'cluster',
+  node_leaving: 'cluster',
   node_unreachable: 'cluster',
   restart_required: 'bundles',
 };

@@ -62,7 +62,7 @@ public final class ClusterProcedures implements ManagementProcedures {
                     .required(INTEGER, "nodes")
                     .required(STRING.list(), "unreachable")
                     .optional(INTEGER, "protocol_version")
-                    .optional(STRING.list(), "removed")
+                    .optional(STRING.list(), "removed", "decommissioned")
                     .optional(BOOLEAN, "discovering", "leaving");
     private static final Schema CONNECTION =
             object("ClusterConnection")
@@ -175,7 +175,11 @@ public final class ClusterProcedures implements ManagementProcedures {
         info.put("nodes", cluster.reachableNodes().size());
         Stream<NodeLink> unreachable = cluster.links().stream().filter(link -> link.node() == null);
         info.put("unreachable", unreachable.map(NodeLink::name).toList());
-        info.put("removed", List.copyOf(cluster.removedNodeNames()));
+        Set<String> removed = cluster.removedNodeNames();
+        info.put("removed", List.copyOf(removed));
+        Set<String> resigned =
+                cluster.identity().map(identity -> identity.members().resigned()).orElse(Set.of());
+        info.put("decommissioned", removed.stream().filter(resigned::contains).toList());
         info.put("leaving", cluster.isLeaving(cluster.self().name()));
         info.put("discovering", cluster.isDiscovering());
         info.put("protocol_version", cluster.protocolVersion());

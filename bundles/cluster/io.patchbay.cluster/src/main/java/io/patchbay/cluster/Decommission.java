@@ -8,6 +8,8 @@ import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
 import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.PrivateFiles;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -85,6 +88,7 @@ final class Decommission implements AutoCloseable {
     private final Path leavingFile;
     private final Path removedFile;
     private final ScheduledExecutorService executor;
+    private final ProblemReporter problems = new ProblemReporter();
     private volatile Status status;
     private @Nullable Future<?> timer;
 
@@ -169,8 +173,18 @@ final class Decommission implements AutoCloseable {
         } catch (IOException e) {
             throw unavailable("failed to write to " + directory + ": " + e);
         }
-        status = new Status(next, reasons);
+        setStatus(new Status(next, reasons));
         host.onStateChanged();
+    }
+
+    private void setStatus(Status next) {
+        status = next;
+        boolean isWaiting = next.state == State.LEAVING && !next.reasons.isEmpty();
+        problems.replaceAll(
+                ProblemKind.NODE_LEAVING,
+                isWaiting
+                        ? Map.of(cluster.self().name(), String.join("; ", next.reasons))
+                        : Map.of());
     }
 
     /**
@@ -190,7 +204,7 @@ final class Decommission implements AutoCloseable {
             reasons = List.of(e instanceof WampException error ? error.text() : e.toString());
         }
         var next = new Status(State.LEAVING, reasons.stream().limit(MAX_REASONS).toList());
-        runIfUnchanged(before, () -> status = next);
+        runIfUnchanged(before, () -> setStatus(next));
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal status may follow a cancellation
@@ -288,7 +302,7 @@ final class Decommission implements AutoCloseable {
         return absent.stream()
                 .map(
                         node ->
-                                "node %s is unreachable; start it, or run 'patchbay cluster forget %s'"
+                                "node %s is unreachable; start it, or run 'patchbay cluster forget %s', which gives up the data that is only on its disk"
                                         .formatted(node, node))
                 .toList();
     }
@@ -318,5 +332,6 @@ final class Decommission implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+        problems.close();
     }
 }

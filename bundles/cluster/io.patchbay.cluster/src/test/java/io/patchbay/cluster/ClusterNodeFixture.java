@@ -39,7 +39,7 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
     private final ClusterComponent cluster;
     private volatile Claim claim = Claim.EMPTY;
     private volatile Members members =
-            new Members(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
+            new Members(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet(), Set.of());
 
     /**
      * @param settings alternating keys and values

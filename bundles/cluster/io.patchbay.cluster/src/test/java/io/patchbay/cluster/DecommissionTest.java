@@ -79,7 +79,7 @@ class DecommissionTest {
 
         @Override
         public ClusterIdentity.Members members() {
-            return new ClusterIdentity.Members(members, Set.of());
+            return new ClusterIdentity.Members(members, Set.of(), Set.of());
         }
 
         @Override

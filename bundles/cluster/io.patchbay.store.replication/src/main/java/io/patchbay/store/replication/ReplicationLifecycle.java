@@ -14,6 +14,8 @@ import io.patchbay.store.replication.replica.RecordReceipts;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaState;
 import io.patchbay.support.health.CatchUpGate;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -77,6 +80,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     private volatile boolean isResetting;
     private boolean awaitsDefaults;
 
+    private final ProblemReporter problems = new ProblemReporter();
     private final ReplicationChannels channels = new ReplicationChannels();
     private final ReplicationGossip gossip = new ReplicationGossip();
     private final DisseminationSettings dissemination;
@@ -145,6 +149,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             ensureReplicator();
         }
         submit(replica -> replica.protocol().updateMembership(reachableNodes, isDiscovering));
+        reportWait();
     }
 
     /** Sets the name from a cluster bundle that was installed after this object was created. */
@@ -271,6 +276,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         synchronized (publication) {
             if (!isClosed && claim().state() != State.JOINING) {
                 pendingCondition = "";
+                reportWait();
                 context.publishStore(store);
             }
         }
@@ -340,6 +346,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             }
         } else if (!isOpening && !isOpen) {
             openWhenInitialized();
+            reportWait();
         } else if (isOpen && !isClosed) {
             store.publishCapacity();
         }
@@ -475,6 +482,23 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                     "store replication failed; writes will fail until this node is restarted: ";
             return Optional.of(message + failure.get());
         }
+        return describeWait();
+    }
+
+    /** Lists the wait for the records among the problems, like those for logs and queues. */
+    private void reportWait() {
+        Optional<String> wait = describeWait();
+        synchronized (problems) {
+            // The store may have been published meanwhile, after which nothing reports again.
+            if (wait.isPresent() && !pendingCondition.isEmpty()) {
+                problems.raise(ProblemKind.DATA_INCOMPLETE, "store", wait.get());
+            } else {
+                problems.clear(ProblemKind.DATA_INCOMPLETE, "store");
+            }
+        }
+    }
+
+    private Optional<String> describeWait() {
         Optional<String> catchUpReason = catchUp.unmetCondition();
         return catchUpReason.isPresent() || pendingCondition.isEmpty()
                 ? catchUpReason
@@ -485,7 +509,16 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         if (claim().state() == State.EMPTY) {
             return context.blocker(peers).map(reason -> " (" + reason + ")").orElse("");
         }
-        return peers.isEmpty() && local.damage().isEmpty()
+        if (local.damage().isPresent()) {
+            var others = new TreeSet<>(members().active());
+            others.remove(node);
+            return " (%srestore a backup; see docs/guides/store.md)"
+                    .formatted(
+                            others.isEmpty()
+                                    ? ""
+                                    : "start one of " + String.join(", ", others) + ", or else ");
+        }
+        return peers.isEmpty()
                 ? " (a cluster exists but is unreachable; if it is lost, remove data/store* and see docs/concepts/replication.md)"
                 : "";
     }
@@ -503,5 +536,6 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         }
         channels.close();
         quota.close();
+        problems.close();
     }
 }

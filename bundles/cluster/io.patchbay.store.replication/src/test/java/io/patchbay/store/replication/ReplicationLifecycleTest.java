@@ -13,6 +13,7 @@ import io.patchbay.spi.cluster.ClusterIdentity.Members;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.replication.InProcessCluster.Member;
+import io.patchbay.store.replication.replica.ActorId;
 import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaCounters;
@@ -343,7 +344,7 @@ class ReplicationLifecycleTest {
         a.replication().expel("c");
         a.replication().expel("stranger");
 
-        var expected = new Members(Set.of("a", "b"), Set.of("c", "stranger"));
+        var expected = new Members(Set.of("a", "b"), Set.of("c", "stranger"), Set.of());
         await().atMost(InProcessCluster.TIMEOUT)
                 .until(() -> b.replication().members().equals(expected));
     }
@@ -493,6 +494,57 @@ class ReplicationLifecycleTest {
         }
         b.put("users", "later", "3");
         a.awaitValue("users", "later", "3");
+    }
+
+    @Test
+    void restoreBringsNoMembers() throws Exception {
+        a = nodes.start("a");
+        b = nodes.start("b");
+        nodes.connectAll();
+        await().until(() -> a.replication().members().active().size() == 2);
+        // The backup of another cluster differs by the records of its members.
+        Change stranger =
+                Change.put("replication.members", new ActorId("x", 1).toString(), new byte[] {1});
+        a.localStore().commit(List.of(stranger, Change.put("users", "alice", new byte[] {'1'})));
+        a.localStore().backup(Path.of("backup"));
+        a.localStore()
+                .commit(
+                        List.of(
+                                Change.remove(stranger.map(), stranger.key()),
+                                Change.remove("users", "alice")));
+
+        a.store().restore(Path.of("backup")).toCompletableFuture().join();
+
+        b.awaitValue("users", "alice", "1");
+        var expected = new Members(Set.of("a", "b"), Set.of(), Set.of());
+        assertThat(a.replication().members()).isEqualTo(expected);
+        await().until(() -> b.replication().members().equals(expected));
+    }
+
+    @Test
+    void tellsResignationFromExpulsionOfLaterNamesake() throws Exception {
+        a = nodes.start("a");
+        b = nodes.start("b");
+        nodes.connectAll();
+        await().until(() -> b.replication().members().active().size() == 2);
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(
+                        () -> {
+                            b.replication().resign(Set.of("a"));
+                            return a.replication().members().resigned().contains("b");
+                        });
+        nodes.partitionAll();
+        b.replication().close();
+        nodes.remove("b");
+        nodes.start("b");
+        nodes.connectAll();
+        await().until(() -> a.replication().members().active().contains("b"));
+        nodes.partitionAll();
+
+        a.replication().expel("b").toCompletableFuture().join();
+
+        assertThat(a.replication().members())
+                .isEqualTo(new Members(Set.of("a"), Set.of("b"), Set.of()));
     }
 
     @Test

@@ -76,8 +76,9 @@ public interface ClusterIdentity {
      *
      * @param active the nodes that must confirm a deletion before its tombstone is purged
      * @param removed the nodes that were expelled and have not rejoined with an empty store
+     * @param resigned those of them that have removed themselves, after handing over their data
      */
-    record Members(Set<String> active, Set<String> removed) {}
+    record Members(Set<String> active, Set<String> removed, Set<String> resigned) {}
 
     /** Returns the member list, which is empty if the store has never been replicated. */
     Members members();

@@ -31,7 +31,24 @@ public enum ProblemKind {
     /** The files of an event log have failed. Subject: the realm and the history rule. */
     HISTORY_UNWRITABLE(Severity.ERROR, "free disk space or repair the disk"),
     /** An event log acknowledges nothing until it reaches another node. Subject: as above. */
-    HISTORY_ISOLATED(Severity.ERROR, "start another node, or forget those that will not return"),
+    HISTORY_ISOLATED(
+            Severity.ERROR,
+            "start another member, or run 'patchbay cluster forget' for those that will not return, which gives up the events that are only on their disks"),
+
+    /** Another node has evicted events that the rule keeps. Subject: as above. */
+    HISTORY_DIFFERS(
+            Severity.WARNING,
+            "check the clock of that node; then, while the others are up, stop it, delete the directory of the log and start it"),
+
+    /** A log keeps higher limits than those of its restored rule. Subject: as above. */
+    HISTORY_LIMITS_KEPT(
+            Severity.WARNING,
+            "raise the limits of the rule, or confirm the lower ones with 'patchbay realm update --force', which deletes events"),
+
+    /** The node is not ready, because it lacks data. Subject: history, bridge or store. */
+    DATA_INCOMPLETE(
+            Severity.WARNING,
+            "wait while the data is being copied or compared, and otherwise do as the message says"),
 
     /** Acknowledged data is corrupt or missing on this node. Subject: its kind and owner. */
     DATA_DAMAGED(Severity.ERROR, "check the disk, and start the nodes that have another copy"),
@@ -115,8 +132,15 @@ public enum ProblemKind {
     /** The latest fetch from a JWT issuer or OpenID provider failed. Subject: the document. */
     ISSUER_UNAVAILABLE(Severity.WARNING, "check the identity provider and its connection settings"),
 
+    /** This node is being decommissioned. Subject: its name. */
+    NODE_LEAVING(
+            Severity.WARNING,
+            "wait, do as the message says, or run 'patchbay cluster decommission --cancel'"),
+
     /** Another member of the cluster cannot be reached. Subject: the node. */
-    NODE_UNREACHABLE(Severity.WARNING, "start the node, or remove it from the cluster");
+    NODE_UNREACHABLE(
+            Severity.WARNING,
+            "start the node, or run 'patchbay cluster forget', which gives up the data that is only on its disk");
 
     /** How urgent a problem is, most urgent first. */
     public enum Severity {

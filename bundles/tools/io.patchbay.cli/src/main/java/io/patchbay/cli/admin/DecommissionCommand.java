@@ -54,9 +54,19 @@ final class DecommissionCommand {
         return Map.of("node", node, "state", "removed");
     }
 
+    /** Returns whether the node has been decommissioned, and throws if it was forgotten instead. */
     private static boolean isRemoved(AdminRequest.Call call, String node) throws IOException {
-        return JsonValues.asArray(JsonValues.get(call.client().get("/cluster"), "removed"))
-                .contains(node);
+        Object cluster = call.client().get("/cluster");
+        if (JsonValues.asArray(JsonValues.get(cluster, "decommissioned")).contains(node)) {
+            return true;
+        }
+        if (JsonValues.asArray(JsonValues.get(cluster, "removed")).contains(node)) {
+            throw CommandException.failure(
+                    "node "
+                            + node
+                            + " was removed without handing over its data; what was only on its disk is not in the cluster");
+        }
+        return false;
     }
 
     private static void follow(AdminRequest.Call call, String node)

@@ -66,7 +66,8 @@ public final class NodeCommands {
                                 "Remove a dead node that will not return.")
                         .example("n3")
                         .query("force", force)
-                        .confirm("Remove node {member} permanently?")
+                        .confirm(
+                                "Remove node {member} permanently, and give up the data that is only on its disk?")
                         .done("Removed node {member}."),
                 get("problems", "/problems", "List the problems of all nodes.")
                         .onAllNodes()
@@ -297,7 +298,10 @@ public final class NodeCommands {
                                 "bytes",
                                 "deadline",
                                 "purged=is_purged"),
-                delete("purge", "/detached_data/{id}", "Delete detached data on all nodes.")
+                delete(
+                                "purge",
+                                "/detached_data/{id}",
+                                "Delete detached data on all nodes, unless one uses it.")
                         .example("bridge.orders@dbbf3d86")
                         .confirm("Delete {id} on all nodes?")
                         .done("Purged {id}."));

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 public final class Replica {
     private static final int IMPORT_BATCH_SIZE = 1000;
 
-    /** Holds the actor that has resigned. The member list cannot tell that from an expulsion. */
+    /** Holds the actor that has resigned. In the member list, a concurrent expulsion may win. */
     private static final RecordKey RESIGNED =
             new RecordKey("local.replication.cluster", "resigned");
 
@@ -264,7 +264,7 @@ public final class Replica {
      * rejoin with its data.
      */
     public void expel(String node) {
-        List<Change> changes = members.expulsionChanges(actor -> actor.node().equals(node));
+        List<Change> changes = members.expulsionChanges(node);
         boolean isUnregistered = changes.isEmpty() && isBootstrapped();
         write(isUnregistered ? ReplicaMembership.placeholderExpulsion(node) : changes);
     }
@@ -273,6 +273,7 @@ public final class Replica {
     public void resign(Set<String> remaining) {
         if (!hasResigned() && protocol.handOver(remaining)) {
             expel(context.node());
+            write(List.of(ReplicaMembership.resignation(actor())));
             write(List.of(RESIGNED.toChange(actor().toString().getBytes(UTF_8))));
         }
     }
@@ -319,7 +320,7 @@ public final class Replica {
         }
         store.assignNewVersions(identity.actor(), recordKeys);
         write(List.of(RecordReceipts.restoreMarker(context.incarnation())));
-        write(previous.members());
+        write(members.changesToRestore(previous.members())); // a backup brings no members
         write(members.joinChanges(identity.actor()));
     }
 

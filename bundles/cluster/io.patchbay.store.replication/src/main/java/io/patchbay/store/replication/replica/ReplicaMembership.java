@@ -6,6 +6,7 @@ import io.patchbay.spi.store.Change;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,9 @@ final class ReplicaMembership {
 
     private static final byte[] MEMBER = {1};
     private static final byte[] EXPELLED = {0};
+
+    /** An expulsion that a node has written itself, after it had handed over its data. */
+    private static final byte[] RESIGNED = {0, 1};
 
     private final ReplicaStorage storage;
     private final WriteBatch batch;
@@ -47,13 +51,19 @@ final class ReplicaMembership {
     static Members read(ReplicaStorage storage) {
         var active = new LinkedHashSet<String>();
         var removed = new LinkedHashSet<String>();
+        var resigned = new LinkedHashSet<String>();
         storage.forEach(
                 MAP,
-                (key, value) ->
-                        (priority(value) < 2 ? active : removed)
-                                .add(VersionedRecordStore.parseActor(key).node()));
+                (key, value) -> {
+                    String node = VersionedRecordStore.parseActor(key).node();
+                    (priority(value) < 2 ? active : removed).add(node);
+                    if (Arrays.equals(value, RESIGNED)) {
+                        resigned.add(node);
+                    }
+                });
         removed.removeAll(active); // a node that has rejoined
-        return new Members(active, removed);
+        resigned.retainAll(removed);
+        return new Members(active, removed, resigned);
     }
 
     /** Returns the change that tells the other nodes to drop a node that has never registered. */
@@ -66,6 +76,20 @@ final class ReplicaMembership {
         var copy = new ArrayList<Change>();
         storage.forEach(MAP, (key, value) -> copy.add(Change.put(MAP, key, value)));
         return copy;
+    }
+
+    /** Returns the changes that replace the stored records with those of a {@link #snapshot}. */
+    List<Change> changesToRestore(List<Change> snapshot) {
+        Set<String> kept = snapshot.stream().map(Change::key).collect(Collectors.toSet());
+        var changes = new ArrayList<>(snapshot);
+        storage.forEach(
+                MAP,
+                (key, value) -> {
+                    if (!kept.contains(key)) {
+                        changes.add(Change.remove(MAP, key));
+                    }
+                });
+        return changes;
     }
 
     Set<ActorId> active() {
@@ -126,7 +150,24 @@ final class ReplicaMembership {
         return changes;
     }
 
-    List<Change> expulsionChanges(Predicate<ActorId> condition) {
+    /** Returns the changes that expel a node, or none if it is no active member. */
+    List<Change> expulsionChanges(String node) {
+        List<Change> changes = expulsionChanges(actor -> actor.node().equals(node));
+        if (!changes.isEmpty()) {
+            // The resignation of an earlier namesake must not be taken for one of this node.
+            expelled.stream()
+                    .filter(actor -> actor.node().equals(node))
+                    .filter(actor -> Arrays.equals(batch.value(keyOf(actor)), RESIGNED))
+                    .forEach(actor -> changes.add(keyOf(actor).toChange(EXPELLED)));
+        }
+        return changes;
+    }
+
+    static Change resignation(ActorId self) {
+        return keyOf(self).toChange(RESIGNED);
+    }
+
+    private List<Change> expulsionChanges(Predicate<ActorId> condition) {
         return active().stream()
                 .filter(condition)
                 .map(actor -> keyOf(actor).toChange(EXPELLED))
