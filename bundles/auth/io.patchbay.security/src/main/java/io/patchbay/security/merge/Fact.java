@@ -2,6 +2,7 @@ package io.patchbay.security.merge;
 
 import io.patchbay.security.record.RealmQuotasCodec;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
@@ -55,6 +56,11 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
 
     private static final int MAX_MEMBER_LENGTH = 40;
     private static final int DIGEST_BYTES = 16;
+
+    /** Returns the name of the fact that is a history rule, whatever its limits. */
+    public static String nameOf(HistoryRule rule) {
+        return name(HISTORY, rule.match().wireName() + " " + rule.uri());
+    }
 
     /** Returns the name of a fact. Long members, which include private keys, are hashed. */
     public static String name(String field, @Nullable String member) {

@@ -149,6 +149,10 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                     transaction.markAssigned(
                             RecordId.realm(uri),
                             RealmRecord.FIELDS.stream().filter(data::containsKey));
+                    if (force) {
+                        transaction.reassertHistoryRules(
+                                RecordId.realm(uri), realm.rules().history());
+                    }
                     putContents(transaction, events, definition, data, hashes);
                     UnsecuredRealmSources.update(transaction, events, realm, data);
                     events.add(event("updated", uri));

@@ -8,6 +8,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordLimits;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.store.Change;
 import io.patchbay.support.spec.Quarantine;
 
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 /** The parsed store records of one realm, excluding users. Not thread-safe. */
 final class RealmRecordCache {
     private final Quarantine quarantine;
+    private final SecurityRepository repository;
 
     private final Map<RecordId, GroupRecord> groups = new HashMap<>();
 
@@ -35,7 +37,8 @@ final class RealmRecordCache {
     private long bytes;
     private boolean isEvicted;
 
-    RealmRecordCache(Quarantine quarantine) {
+    RealmRecordCache(Quarantine quarantine, SecurityRepository repository) {
+        this.repository = repository;
         this.quarantine = quarantine;
     }
 
@@ -97,7 +100,10 @@ final class RealmRecordCache {
 
     private void put(RecordId id, byte[] value) {
         switch (id.map()) {
-            case RecordId.REALMS -> realm = RecordView.parse(id, value, RealmRecord::read);
+            case RecordId.REALMS ->
+                    realm =
+                            repository.withRevisions(
+                                    RecordView.parse(id, value, RealmRecord::read));
             case RecordId.GROUPS -> groups.put(id, RecordView.parse(id, value, GroupRecord::read));
             case RecordId.SOURCES ->
                     sources.put(id, RecordView.parse(id, value, SourceRecord::readStored));

@@ -167,7 +167,7 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     }
 
     private RealmRecordCache contents(Uri realm) {
-        return contents.computeIfAbsent(realm, key -> new RealmRecordCache(quarantine));
+        return contents.computeIfAbsent(realm, key -> new RealmRecordCache(quarantine, repository));
     }
 
     @Override

@@ -202,6 +202,21 @@ public record RealmRecord(
         return with(prototypeUri, inheritable, newKeys);
     }
 
+    public RealmRecord withHistory(List<HistoryRule> history) {
+        return new RealmRecord(
+                uri,
+                description,
+                isPrototype,
+                prototypeUri,
+                isSso,
+                inheritable,
+                rules.withHistory(history),
+                passwordOpts,
+                info,
+                dynamicAuth,
+                keys);
+    }
+
     private RealmRecord with(@Nullable Uri prototype, InheritableSettings settings, Keys newKeys) {
         return new RealmRecord(
                 uri,

@@ -11,6 +11,7 @@ import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.spec.UnknownFields;
@@ -143,6 +144,11 @@ public final class RecordTransaction implements RecordView {
                         .map(name -> Fact.name(field, PrincipalNames.normalize(name)))
                         .collect(Collectors.toSet()));
         fallback.ifPresent(value -> stored.fallbacks.put(id, value));
+    }
+
+    /** Gives history rules a new revision, which puts their limits in force after a restore. */
+    public void reassertHistoryRules(RecordId realm, List<HistoryRule> rules) {
+        reassertFacts(realm, rules.stream().map(Fact::nameOf).collect(Collectors.toSet()));
     }
 
     private void reassertFacts(RecordId id, Set<String> facts) {

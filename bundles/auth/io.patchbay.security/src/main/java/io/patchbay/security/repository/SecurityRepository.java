@@ -1,9 +1,13 @@
 package io.patchbay.security.repository;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.security.merge.Fact;
+import io.patchbay.security.merge.RecordEnvelope;
+import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordLimits;
 import io.patchbay.security.record.RecordView;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;
@@ -198,6 +202,33 @@ public final class SecurityRepository implements RecordView {
     /** Returns the number that distinguishes a realm from deleted realms with the same URI. */
     public long generation(Uri realm) {
         return new CurrentRecords(stored).incarnation(RecordId.realm(realm)).generation();
+    }
+
+    /**
+     * Returns a realm whose history rules have their {@link HistoryRule#revision}.
+     *
+     * @throws io.patchbay.api.config.ConfigException if the stored record is invalid
+     */
+    public RealmRecord withRevisions(RealmRecord realm) {
+        RecordId id = RecordId.realm(realm.uri());
+        RecordEnvelope envelope =
+                realm.rules().history().isEmpty() ? null : stored.envelope(id).orElse(null);
+        if (envelope == null || envelope.isDeleted()) {
+            return realm;
+        }
+        // The record may have changed meanwhile, and a revision must stay with its own limits.
+        return realm.withHistory(
+                RecordView.parse(id, envelope.payload(), RealmRecord::read)
+                        .rules()
+                        .history()
+                        .stream()
+                        .map(rule -> rule.withRevision(revisionOf(rule, envelope)))
+                        .toList());
+    }
+
+    /** A rule that is as old as its realm has no recorded change. */
+    private static long revisionOf(HistoryRule rule, RecordEnvelope realm) {
+        return Math.max(1, realm.history().of(Fact.nameOf(rule)).latest());
     }
 
     /** Returns the IDs of a map's corrupt records. */

@@ -240,6 +240,30 @@ class OperationExecutorTest {
     }
 
     @Test
+    void revisesHistoryRuleOnlyByItsEditOrByForce() {
+        join(realms.update(REALM, historyRule("events_max", 10)));
+        long first = revisionOfRule();
+        join(realms.update(REALM, Map.of("description", "x")));
+        assertThat(revisionOfRule()).isEqualTo(first).isPositive();
+
+        join(realms.update(REALM, historyRule("events_max", 20)));
+        long second = revisionOfRule();
+        join(realms.update(REALM, Map.of(), true));
+
+        assertThat(second).isGreaterThan(first).isLessThan(revisionOfRule());
+    }
+
+    private long revisionOfRule() {
+        return fixture.directory()
+                .find(REALM)
+                .orElseThrow()
+                .rules()
+                .history()
+                .getFirst()
+                .revision();
+    }
+
+    @Test
     void repeatedHistoryRuleDoesNotBlockOtherUpdates() {
         var rules =
                 List.of(Map.of("uri", "a", "events_max", 1), Map.of("uri", "a", "events_max", 2));

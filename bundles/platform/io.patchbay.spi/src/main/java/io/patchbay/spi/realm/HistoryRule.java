@@ -14,13 +14,31 @@ import java.time.Duration;
  * @param bytes the maximum total size of the events
  * @param age the maximum age of an event, or zero for no limit
  * @param isDurable whether events are synced to disk, so that they survive a machine crash
+ * @param revision increases with each edit of the rule, and returns to an earlier value only if a
+ *     backup is restored; 0 if it is unknown
  */
 public record HistoryRule(
-        MatchPolicy match, Uri uri, int events, long bytes, Duration age, boolean isDurable) {
+        MatchPolicy match,
+        Uri uri,
+        int events,
+        long bytes,
+        Duration age,
+        boolean isDurable,
+        long revision) {
     public static final int UNLIMITED_EVENTS = Integer.MAX_VALUE;
     public static final long DEFAULT_BYTES = 64 << 20;
 
     private static final int DEFAULT_EVENTS_OF_TOPIC = 10_000;
+
+    /** Creates a rule whose revision is unknown. */
+    public HistoryRule(
+            MatchPolicy match, Uri uri, int events, long bytes, Duration age, boolean isDurable) {
+        this(match, uri, events, bytes, age, isDurable, 0);
+    }
+
+    public HistoryRule withRevision(long newRevision) {
+        return new HistoryRule(match, uri, events, bytes, age, isDurable, newRevision);
+    }
 
     /** Returns the default of {@code events}. No number suits a pattern, whose topics share it. */
     public static int defaultEvents(MatchPolicy match) {

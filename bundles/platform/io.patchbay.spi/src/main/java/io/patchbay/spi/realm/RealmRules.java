@@ -32,6 +32,19 @@ public record RealmRules(
         history = List.copyOf(history);
     }
 
+    /** Returns a copy with the given history rules. */
+    public RealmRules withHistory(List<HistoryRule> newHistory) {
+        return new RealmRules(
+                uriRule,
+                disabledFeatures,
+                callerDisclosure,
+                publisherDisclosure,
+                retention,
+                newHistory,
+                quotas,
+                conventions);
+    }
+
     /** Returns a copy with the given quotas. */
     public RealmRules withQuotas(RealmQuotas newQuotas) {
         return new RealmRules(
