@@ -178,7 +178,7 @@ final class BridgeController {
             }
             bridges.retryFailedStarts();
             if (current != null && isAttached) {
-                bridges.context().data().catalog().syncPurges(current);
+                bridges.context().data().catalog().sync(current);
                 bridges.sweepData();
             }
             if (current != null
@@ -228,7 +228,7 @@ final class BridgeController {
                 specs.storeDeclarations(current);
             }
             specs.load(current);
-            bridges.context().data().catalog().syncPurges(current);
+            bridges.context().data().catalog().sync(current);
         }
         bridges.setLoadErrors(specs.mappingErrors());
         bridges.apply(specs.links(), specs.mappingsToRun());

@@ -3,7 +3,10 @@ package io.patchbay.eventlog;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
+import io.patchbay.support.disk.CopyState;
+import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.MemberCopy;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -37,13 +40,20 @@ final class EventLog {
     private final String dataId;
     private final long key;
     private final LogContext context;
+    private final DataCatalog catalog;
     private final LogCounters counters = new LogCounters();
 
     /** Searches run one at a time, so that only one holds a partial result. */
     private final Set<LogSearch> searches = new LinkedHashSet<>();
 
     private List<CompletableFuture<Void>> uncommitted = new ArrayList<>();
+
+    /** The rule as the realm has it. */
+    private HistoryRule declaredRule;
+
+    /** The rule in force, which has the {@link KeptLimits}. */
     private HistoryRule rule;
+
     private LogStorage storage;
 
     /** The parts that need open files, or {@code null} after a failure. */
@@ -73,13 +83,24 @@ final class EventLog {
         static final Lag UNKNOWN = new Lag(0, 0, false);
     }
 
-    EventLog(LogId id, String dataId, boolean wasDetached, HistoryRule rule, LogContext context) {
+    /**
+     * @param catalog has attached the data
+     */
+    EventLog(
+            LogId id,
+            String dataId,
+            boolean wasDetached,
+            HistoryRule declaredRule,
+            LogContext context,
+            DataCatalog catalog) {
         this.id = id;
         this.dataId = dataId;
         this.key = Keys.ofData(dataId);
         this.hasLostEvents = wasDetached;
-        this.rule = rule;
         this.context = context;
+        this.catalog = catalog;
+        this.declaredRule = declaredRule;
+        this.rule = ruleInForce();
         this.storage = new LogStorage(dataId, id, rule, context);
         this.nextLossReportNanos = context.loop().nanoTime();
         open();
@@ -99,16 +120,11 @@ final class EventLog {
             }
             storage.beginWriting(hasLostEvents);
             hasLostEvents = false;
-            var fetcher =
-                    new LogFetcher(
-                            storage,
-                            context,
-                            context.nodes().isLoading() || context.progress().isIncomplete(id));
-            context.progress().set(id, fetcher.unmetCondition());
+            var fetcher = new LogFetcher(storage, context);
             open =
                     new Open(
                             fetcher,
-                            new LogReplication(id, storage, context, counters),
+                            new LogReplication(id, storage, fetcher, context, counters),
                             new LogReaders(storage, context.nodes(), fetcher, counters));
             error = null;
             if (context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject())) {
@@ -209,8 +225,8 @@ final class EventLog {
         return dataId;
     }
 
-    HistoryRule rule() {
-        return rule;
+    HistoryRule declaredRule() {
+        return declaredRule;
     }
 
     long key() {
@@ -222,8 +238,34 @@ final class EventLog {
     }
 
     void setRule(HistoryRule newRule) {
-        rule = newRule;
-        attempt(parts -> storage.setRule(newRule));
+        declaredRule = newRule;
+        updateLimits();
+    }
+
+    /** Applies the rule, and the limits that another node may have noted for it. */
+    void updateLimits() {
+        HistoryRule inForce = ruleInForce();
+        if (!inForce.equals(rule)) {
+            rule = inForce;
+            attempt(parts -> storage.setRule(inForce));
+        }
+        if (inForce.equals(declaredRule)) {
+            context.problems().clear(ProblemKind.HISTORY_LIMITS_KEPT, subject());
+        } else {
+            context.problems()
+                    .raise(
+                            ProblemKind.HISTORY_LIMITS_KEPT,
+                            subject(),
+                            "the rule has %s, but the log keeps the limits of a later edit: %s"
+                                    .formatted(
+                                            KeptLimits.describe(declaredRule),
+                                            KeptLimits.describe(inForce)));
+        }
+    }
+
+    private HistoryRule ruleInForce() {
+        return KeptLimits.apply(
+                declaredRule, catalog.note(dataId, KeptLimits.noteOf(declaredRule)));
     }
 
     void append(long publication, Uri topic, byte[] body, CompletableFuture<Void> stored) {
@@ -276,9 +318,7 @@ final class EventLog {
     /** Opens the files again some time after a failure. */
     void retryIfDue() {
         if (isFailed() && context.loop().nanoTime() - failedAtNanos >= REOPEN_DELAY_NANOS) {
-            LogStorage failed = storage;
             storage = new LogStorage(dataId, id, rule, context);
-            storage.succeed(failed);
             open();
         }
     }
@@ -286,7 +326,11 @@ final class EventLog {
     /** Commits, replicates, answers readers and evicts. Returns whether another round is needed. */
     boolean run() {
         try {
-            return open != null && run(open);
+            if (open == null) {
+                reportStalledCopy();
+                return false;
+            }
+            return run(open);
         } catch (IOException | RuntimeException | LinkageError e) {
             fail(e);
             return false;
@@ -302,6 +346,8 @@ final class EventLog {
         }
         reportLossIfDue();
         parts.fetcher.run();
+        boolean isIndexing = storage.index();
+        reportCopy(parts.fetcher);
         boolean isSynced = parts.fetcher.isSynced();
         if (isSynced) {
             storage.abandonMissingEvents();
@@ -311,14 +357,39 @@ final class EventLog {
         boolean hasMoreReads = parts.readers.run(isSynced);
         boolean hasMoreEvictions = storage.evict();
         boolean hasMoreSearches = isSynced && !hasMoreEvictions && stepSearch();
-        boolean isIndexing = storage.index();
         context.indexMemory().enforceLimit();
-        context.progress().set(id, parts.fetcher.unmetCondition());
         return hasMoreReads
                 || hasMoreEvictions
                 || hasMoreSearches
                 || isIndexing
                 || parts.fetcher.hasNewHoles();
+    }
+
+    private void reportCopy(LogFetcher fetcher) {
+        List<MemberCopy> members = fetcher.memberCopies();
+        long unverifiedBytes = storage.is(CopyState.COMPLETE) ? 0 : storage.unindexedBytes();
+        if (!context.lifecycle().onCompared(dataId, members, unverifiedBytes)) {
+            return;
+        }
+        catalog.save();
+        if (fetcher.hasCompleteSource()) {
+            storage.onRestoredFromSource();
+        } else if (!members.isEmpty()) {
+            LOG.warn(
+                    "No member has a complete copy of the history of {} in realm {}; continuing"
+                            + " with the events that they have",
+                    id.uri(),
+                    id.realm());
+        }
+    }
+
+    /** A log whose files have failed copies nothing, which only a first copy must wait for. */
+    private void reportStalledCopy() {
+        List<MemberCopy> members =
+                context.nodes().memberNames().stream()
+                        .map(name -> new MemberCopy(name, MemberCopy.Status.STALLED))
+                        .toList();
+        context.lifecycle().onCompared(dataId, members, 0);
     }
 
     /** Continues the periodic verification, and returns the number of bytes read. */
@@ -427,10 +498,19 @@ final class EventLog {
         if (open == null) {
             return Optional.of(name + " cannot be accessed: " + error);
         }
+        Optional<String> difference = open.replication.describeShorterCopy(remaining);
+        if (difference.isPresent()) {
+            return Optional.of(
+                    name + ": " + difference.get() + "; " + ProblemKind.HISTORY_DIFFERS.fix());
+        }
         List<String> behind = open.replication.nodesBehind(remaining);
         return behind.isEmpty()
                 ? Optional.empty()
-                : Optional.of(name + " is being copied to " + String.join(", ", behind));
+                : Optional.of(
+                        name
+                                + " is being copied to "
+                                + String.join(", ", behind)
+                                + "; if this lasts, see 'patchbay cluster problems'");
     }
 
     /** Returns whether the connected nodes have all events of this node, and the seal. */
@@ -454,7 +534,7 @@ final class EventLog {
     void stop(WampException cause) {
         run();
         close(cause);
-        context.progress().set(id, null);
+        context.problems().clear(ProblemKind.HISTORY_LIMITS_KEPT, subject());
         context.problems().clear(ProblemKind.HISTORY_UNWRITABLE, subject());
     }
 }

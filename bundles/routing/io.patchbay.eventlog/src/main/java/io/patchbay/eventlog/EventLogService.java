@@ -18,6 +18,7 @@ import io.patchbay.spi.history.HistoryCall;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.disk.CopyLifecycle;
 import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
@@ -38,6 +39,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -87,6 +89,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
 
     private final Map<LogId, EventLog> logs = new LinkedHashMap<>();
     private final Map<Long, EventLog> logsByKey = new HashMap<>();
+    private final Set<Long> detachedKeys = new HashSet<>();
     private final Set<EventLog> due = new LinkedHashSet<>();
     private State state = State.RUNNING;
     private long ticks;
@@ -132,11 +135,11 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         settings,
                         new ProblemReporter(),
                         new IndexMemory(MemoryPolicy.HISTORY_INDEX.bytes()),
-                        new CopyProgress());
+                        new CopyLifecycle("history", "the event history"));
         this.loop = loop;
         this.disk = Disk.open(directory.path());
         this.store = store;
-        this.catalog = new DataCatalog("history", catalogFile, directory, clock);
+        this.catalog = new DataCatalog(context.lifecycle(), catalogFile, directory, clock);
         this.subscriptions = new DurableSubscriptions(store, context);
         this.metrics = new LogMetrics(subscriptions::expired);
     }
@@ -151,7 +154,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                                 trySubmit(this::updateCatalog);
                             }
                         });
-        catalog.syncPurges(store);
+        catalog.sync(store);
         schedule(this::tick, TICK);
     }
 
@@ -167,7 +170,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     /** Returns why no other node may be replaced yet, or empty. */
     Optional<String> unmetCondition() {
         return loaded.isDone()
-                ? context.progress().unmetCondition()
+                ? context.lifecycle().unmetCondition()
                 : Optional.of("the event history is loading");
     }
 
@@ -311,7 +314,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
 
     /** Sweeps one page of the durable subscriptions per round. */
     private void sweep(String after, SubscriptionSweep sweep) {
-        catalog.ids(true).forEach(id -> subscriptions.postponeExpiry(Keys.ofData(id)));
+        detachedKeys.forEach(subscriptions::postponeExpiry);
         subscriptions
                 .expire(after, sweep::count)
                 .thenAccept(next -> trySubmit(() -> onSwept(next, sweep)));
@@ -343,7 +346,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         boolean wasDetached =
                 catalog.attach(
                         dataId, id.realm().toString(), id.match().wireName() + " " + id.uri());
-        var log = new EventLog(id, dataId, wasDetached, rule, context);
+        var log = new EventLog(id, dataId, wasDetached, rule, context, catalog);
         logs.put(id, log);
         logsByKey.put(log.key(), log);
         due.add(log);
@@ -358,15 +361,19 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
 
     /** Replaces the purged logs with empty ones, and lets the catalog see which are in use. */
     private void updateCatalog() {
-        catalog.syncPurges(store);
+        catalog.sync(store);
         for (EventLog log : List.copyOf(logs.values())) {
             if (!log.dataId().equals(catalog.currentId(DataCatalog.keyOf(log.dataId())))) {
                 detach(log.id(), "the history was purged");
-                attach(log.id(), log.rule());
+                attach(log.id(), log.declaredRule());
+            } else {
+                log.updateLimits();
             }
         }
         if (loaded.isDone()) {
             catalog.sweep(dataIds(), loop.nanoTime());
+            detachedKeys.clear();
+            catalog.ids(true).forEach(id -> detachedKeys.add(Keys.ofData(id)));
         }
     }
 
@@ -402,6 +409,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         EventLog log = logs.remove(id);
         if (log != null) {
             logsByKey.remove(log.key());
+            detachedKeys.add(log.key());
             // Not sealed, because other nodes would conclude that no further events are published.
             log.stop(Errors.unavailable(reason));
         }
@@ -413,14 +421,13 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         trySubmit(
                 () -> {
                     if (loaded.complete(null)) {
-                        context.nodes().endLoading();
                         schedule(this::endStart, context.settings().get().replicationTimeout());
                     }
                     List.copyOf(logs.keySet()).stream()
                             .filter(id -> !retained.contains(id))
                             .forEach(id -> detach(id, "the history rule was removed"));
-                    declineUnservedFetches();
                     updateCatalog();
+                    declineUnservedFetches();
                 });
     }
 
@@ -723,9 +730,13 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private void declineIfUnserved(Peer peer, Fetch fetch) {
         EventLog log = logsByKey.get(fetch.log());
         if (log == null || log.isFailed()) {
-            long remainingBytes = log == null ? 0 : Records.UNAVAILABLE;
-            peer.respond(new Records(fetch.log(), fetch.id(), remainingBytes, List.of()));
+            long reason = log == null ? reasonForNoLog(fetch.log()) : Records.UNAVAILABLE;
+            peer.respond(new Records(fetch.log(), fetch.id(), reason, List.of()));
         }
+    }
+
+    private long reasonForNoLog(long key) {
+        return detachedKeys.contains(key) ? Records.DETACHED : Records.INCOMPLETE;
     }
 
     /** See {@link io.patchbay.spi.cluster.DataHolder#handOver}. */

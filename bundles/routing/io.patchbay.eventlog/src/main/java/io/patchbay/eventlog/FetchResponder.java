@@ -5,6 +5,7 @@ import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.journal.JournalRecord;
+import io.patchbay.support.disk.CopyState;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,7 +71,8 @@ final class FetchResponder {
                 addTail(stream);
             }
         }
-        long remaining = remainingBytes == 0 && storage.isNew() ? Records.NEW_COPY : remainingBytes;
+        boolean isIncomplete = remainingBytes == 0 && storage.is(CopyState.COPYING);
+        long remaining = isIncomplete ? Records.INCOMPLETE : remainingBytes;
         return new Records(fetch.log(), fetch.id(), remaining, chunks);
     }
 

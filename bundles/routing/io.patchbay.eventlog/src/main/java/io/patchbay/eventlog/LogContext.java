@@ -1,6 +1,7 @@
 package io.patchbay.eventlog;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.support.disk.CopyLifecycle;
 import io.patchbay.support.health.ProblemReporter;
 
 import java.time.InstantSource;
@@ -21,4 +22,4 @@ record LogContext(
         Supplier<EventLogSettings> settings,
         ProblemReporter problems,
         IndexMemory indexMemory,
-        CopyProgress progress) {}
+        CopyLifecycle lifecycle) {}

@@ -4,8 +4,10 @@ import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
+import io.patchbay.support.disk.CopyState;
+import io.patchbay.support.disk.MemberCopy;
+import io.patchbay.support.disk.MemberCopy.Status;
 import io.patchbay.support.disk.Range;
-import io.patchbay.support.health.CatchUpGate;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +25,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * Keeps this node's copy of one log complete. It fetches from every connected node: the events of
  * that node, those of the nodes that do not answer, and whatever fills a hole. Every request lists
  * the whole copy and is answered within seconds, so the copies are compared even while nothing
- * happens. Confined to the thread of the logs.
+ * happens.
+ *
+ * <p>Each connected node is a source in one {@link SourceState}. Readers wait until no source is
+ * {@code SYNCING}. Whether the node is ready is not decided here, but by the {@link
+ * io.patchbay.support.disk.CopyLifecycle}, from {@link #memberCopies}. Confined to the thread of
+ * the logs.
  */
 final class LogFetcher {
     /** The time for which a node may hold a request that is not urgent. */
@@ -34,71 +42,86 @@ final class LogFetcher {
     /** The time for which readers wait at a new hole for the members that do not answer. */
     private static final long REPAIR_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /** The backlog at which a node that had caught up is no longer ready. */
-    private static final long MAX_READY_BACKLOG_BYTES = 64 << 20;
+    /** The backlog up to which a node that has caught up with a source merely lags behind it. */
+    private static final long MAX_LAG_BYTES = 64 << 20;
 
     private static final int MAX_HOLES_PER_FETCH = 256;
 
     private final LogStorage storage;
     private final LogContext context;
     private final Map<Peer, Source> sources = new LinkedHashMap<>();
-    private final long openedAtNanos;
 
-    /** Whether the log was opened at the node's start, and has not been complete since. */
-    private boolean isStarting;
-
-    /** Whether any node has had more than fits into one response. */
-    private boolean hasSeenBacklog;
+    /** The backlog of each node whose channel has closed, which is lost if it does not return. */
+    private final Map<String, Long> unfetchedBytes = new HashMap<>();
 
     private long holesFound;
     private long holeFoundAtNanos;
 
+    private enum SourceState {
+        /** It may have events that this node needs, so the requests to it are urgent. */
+        SYNCING,
+
+        /** This node has all that it had at the last {@link LogFetcher#resync}. */
+        SYNCED,
+
+        /** It does not answer in time, or cannot access its copy. */
+        UNAVAILABLE,
+
+        /** Its last response was discarded, because the realm has used its share of this disk. */
+        NO_ROOM
+    }
+
     private static final class Source {
+        SourceState state = SourceState.SYNCING;
+
         /** The request that awaits its response, or {@code null} if the next one is due. */
         @Nullable Fetch fetch;
-
-        long fetchedAtNanos;
-        long askedForHolesAtNanos;
-        long remainingBytes;
-
-        /** Whether this node has all that the peer had at the last {@link LogFetcher#resync}. */
-        boolean isSynced;
-
-        /** Whether it has ever been synced over this channel. */
-        boolean wasSynced;
-
-        /** Whether the peer was waiting for a copy itself when it last had no more to send. */
-        boolean isNew;
 
         /** Whether the request predates the last {@link LogFetcher#resync}. */
         boolean isOutdated;
 
-        /** Whether the peer does not answer in time, or cannot access its copy. */
-        boolean isUnavailable;
+        long fetchedAtNanos;
+        long askedForHolesAtNanos;
 
-        /** Whether the last response was discarded, because the realm has used its disk share. */
-        boolean lacksRoom;
+        /** The {@link Records#remainingBytes} of the last response. */
+        long remainingBytes;
+
+        /** What the source has said of its own copy when it last had no more to send. */
+        Status ownCopy = Status.INCOMPLETE;
+
+        /** The backlog that is no reason to stop serving. */
+        long toleratedBytes;
+
+        boolean isSupplying() {
+            return state == SourceState.SYNCING || state == SourceState.SYNCED;
+        }
     }
 
-    LogFetcher(LogStorage storage, LogContext context, boolean isStarting) {
+    LogFetcher(LogStorage storage, LogContext context) {
         this.storage = storage;
         this.context = context;
-        this.openedAtNanos = context.loop().nanoTime();
-        this.isStarting = isStarting;
         onPeersChanged();
+        if (storage.is(CopyState.COMPLETE)) {
+            // Other nodes may have applied a new rule first, which must not make this one unready.
+            sources.values().forEach(source -> source.toleratedBytes = MAX_LAG_BYTES);
+        }
     }
 
     void onPeersChanged() {
+        sources.forEach((peer, source) -> unfetchedBytes.put(peer.name(), source.remainingBytes));
         if (sources.keySet().retainAll(context.nodes().peers())) {
             resync();
         }
         context.nodes().peers().forEach(peer -> sources.putIfAbsent(peer, new Source()));
+        unfetchedBytes.keySet().retainAll(context.nodes().unreachable());
     }
 
     /** Asks all peers again, because this node now needs more of them. */
     private void resync() {
         for (Source source : sources.values()) {
-            source.isSynced = false;
+            if (source.state == SourceState.SYNCED) {
+                source.state = SourceState.SYNCING;
+            }
             source.isOutdated = true;
             if (source.fetch != null && !source.fetch.isUrgent()) {
                 source.fetch = null;
@@ -106,9 +129,11 @@ final class LogFetcher {
         }
     }
 
-    private void setUnavailable(Source source) {
-        if (!source.isUnavailable) {
-            source.isUnavailable = true;
+    /** Lets the other sources supply the events of one that does not. */
+    private void suspend(Source source, SourceState reason) {
+        boolean wasSupplying = source.isSupplying();
+        source.state = reason;
+        if (wasSupplying) {
             resync();
         }
     }
@@ -121,34 +146,40 @@ final class LogFetcher {
         boolean hasMoreHoles =
                 source.fetch.holes().size() == MAX_HOLES_PER_FETCH && records.bytes() > 0;
         source.fetch = null;
-        source.lacksRoom =
-                !records.chunks().stream()
-                                .allMatch(
-                                        chunk ->
-                                                chunk.records().isEmpty()
-                                                        || storage.isRepair(chunk))
-                        && !storage.own().hasRoom();
-        if (source.lacksRoom) {
+        if (needsRoom(records) && !storage.own().hasRoom()) {
             storage.append(records.chunks().stream().filter(storage::isRepair).toList());
-            source.remainingBytes = 0; // one realm at its limit must not make the node unready
-            hasSeenBacklog |= isStarting; // unless its disk may have been replaced
-            setUnavailable(source);
+            source.remainingBytes = Math.max(0, records.remainingBytes()) + records.bytes();
+            suspend(source, SourceState.NO_ROOM);
             return;
         }
         source.remainingBytes = records.remainingBytes();
         long changes = storage.changes();
         storage.append(records.chunks());
+        boolean hasMore =
+                records.remainingBytes() > 0
+                        || source.isOutdated
+                        || (hasMoreHoles && storage.changes() != changes);
         if (records.remainingBytes() == Records.UNAVAILABLE) {
-            setUnavailable(source);
-        } else if (records.remainingBytes() > 0) {
-            source.isUnavailable = false;
-            hasSeenBacklog = true;
-        } else if (!source.isOutdated && !(hasMoreHoles && storage.changes() != changes)) {
-            source.isUnavailable = false;
-            source.isSynced = true;
-            source.wasSynced = true;
-            source.isNew = records.remainingBytes() == Records.NEW_COPY;
+            suspend(source, SourceState.UNAVAILABLE);
+        } else if (!hasMore) {
+            source.state = SourceState.SYNCED;
+            source.toleratedBytes = MAX_LAG_BYTES;
+            source.ownCopy = ownCopyOf(records);
+        } else if (!source.isSupplying()) {
+            source.state = SourceState.SYNCING;
         }
+    }
+
+    private boolean needsRoom(Records records) {
+        return records.chunks().stream()
+                .anyMatch(chunk -> !chunk.records().isEmpty() && !storage.isRepair(chunk));
+    }
+
+    private static Status ownCopyOf(Records last) {
+        if (last.remainingBytes() == Records.DETACHED) {
+            return Status.UNAVAILABLE;
+        }
+        return last.remainingBytes() == Records.INCOMPLETE ? Status.INCOMPLETE : Status.COMPLETE;
     }
 
     /** Sends the requests that are due. Requires a commit, because they confirm what they list. */
@@ -160,29 +191,31 @@ final class LogFetcher {
             resync();
         }
         for (Source source : sources.values()) {
-            if (source.fetch != null
-                    && now - source.fetchedAtNanos
-                            >= RESPONSE_TIMEOUT_NANOS
-                                    + (source.fetch.isUrgent() ? 0 : COMPARE_INTERVAL_NANOS)) {
-                setUnavailable(source);
+            if (source.isSupplying() && isOverdue(source, now)) {
+                suspend(source, SourceState.UNAVAILABLE);
             }
         }
         sources.forEach(
                 (peer, source) -> {
                     if (source.fetch == null
-                            && (!source.lacksRoom
+                            && (source.state != SourceState.NO_ROOM
                                     || now - source.fetchedAtNanos >= COMPARE_INTERVAL_NANOS)) {
                         fetch(peer, source, now);
                     }
                 });
-        if (isSynced()) {
-            storage.onCaughtUp(hasSyncedSource());
-        }
+    }
+
+    private static boolean isOverdue(Source source, long now) {
+        Fetch fetch = source.fetch;
+        return fetch != null
+                && now - source.fetchedAtNanos
+                        >= RESPONSE_TIMEOUT_NANOS + (fetch.isUrgent() ? 0 : COMPARE_INTERVAL_NANOS);
     }
 
     private void fetch(Peer peer, Source source, long now) {
+        boolean isSynced = source.state == SourceState.SYNCED;
         List<Hole> holes = List.of();
-        if (!source.isSynced
+        if (!isSynced
                 || source.remainingBytes > 0
                 || now - source.askedForHolesAtNanos >= COMPARE_INTERVAL_NANOS) {
             source.askedForHolesAtNanos = now;
@@ -190,11 +223,10 @@ final class LogFetcher {
         }
         // A node without its copy declines an urgent request at once, and would be asked in a loop.
         boolean isUrgent =
-                (!source.isSynced || !holes.isEmpty())
-                        && source.remainingBytes != Records.UNAVAILABLE;
+                (!isSynced || !holes.isEmpty()) && source.remainingBytes != Records.UNAVAILABLE;
         List<Long> connected =
                 sources.entrySet().stream()
-                        .filter(other -> !other.getValue().isUnavailable)
+                        .filter(other -> other.getValue().isSupplying())
                         .map(other -> other.getKey().origin())
                         .toList();
         List<Copy> copies =
@@ -209,7 +241,8 @@ final class LogFetcher {
                         connected,
                         copies,
                         holes,
-                        unconfirmedOf(peer));
+                        unconfirmedOf(peer),
+                        storage.oldestOrder());
         source.fetchedAtNanos = now;
         source.isOutdated = false;
         peer.send(source.fetch);
@@ -244,49 +277,22 @@ final class LogFetcher {
         return storage.holesFound() != holesFound;
     }
 
-    /** Returns whether this node has caught up with all nodes that answer. */
+    /** Returns whether this node has its first copy, and all that the answering nodes have. */
     boolean isSynced() {
         return !context.nodes().isConnecting()
-                && !lacksSource()
+                && !storage.is(CopyState.COPYING)
                 && sources.values().stream()
-                        .allMatch(source -> source.isSynced || source.isUnavailable);
+                        .noneMatch(source -> source.state == SourceState.SYNCING);
+    }
+
+    boolean isSyncedWith(Peer peer) {
+        Source source = sources.get(peer);
+        return source != null && source.state == SourceState.SYNCED;
     }
 
     /** Returns whether there are other members, and this node has caught up with each. */
     boolean isSyncedWithAllMembers() {
-        return isSynced() && hasSyncedSource() && unavailableNodes().isEmpty();
-    }
-
-    /** At a start, new copies count only once no member is left that may have an older one. */
-    private boolean hasSyncedSource() {
-        return sources.values().stream()
-                .anyMatch(
-                        source ->
-                                source.isSynced
-                                        && (!source.isNew || !isStarting || hasAskedAllMembers()));
-    }
-
-    private boolean hasAskedAllMembers() {
-        Nodes nodes = context.nodes();
-        return sources.values().stream().allMatch(source -> source.isSynced)
-                && (nodes.unreachable().isEmpty()
-                        || (nodes.reachable().containsAll(nodes.members()) && !expectsChannel()));
-    }
-
-    /** A reachable node that opens no channel in time may not have this bundle. */
-    private boolean expectsChannel() {
-        return !context.nodes().reachable().isEmpty()
-                && context.loop().nanoTime() - openedAtNanos < CatchUpGate.TIMEOUT.toNanos();
-    }
-
-    /**
-     * Returns whether a copy that has started empty cannot do without the nodes that are silent.
-     */
-    private boolean lacksSource() {
-        if (!storage.isNew() || hasSyncedSource() || context.nodes().members().isEmpty()) {
-            return false;
-        }
-        return hasSeenBacklog || (isStarting && (expectsChannel() || !sources.isEmpty()));
+        return isSynced() && !sources.isEmpty() && unavailableNodes().isEmpty();
     }
 
     /** Returns whether a reader should wait at a hole, instead of getting a gap. */
@@ -302,36 +308,55 @@ final class LogFetcher {
         var names = new ArrayList<>(context.nodes().unreachable());
         sources.forEach(
                 (peer, source) -> {
-                    if (source.isUnavailable) {
+                    if (!source.isSupplying()) {
                         names.add(peer.name());
                     }
                 });
         return names;
     }
 
-    /** Returns why no other node may be replaced yet, or {@code null}. */
-    @Nullable String unmetCondition() {
-        for (Map.Entry<Peer, Source> entry : sources.entrySet()) {
-            Source source = entry.getValue();
-            if (source.remainingBytes > (source.wasSynced ? MAX_READY_BACKLOG_BYTES : 0)
-                    && !(source.isUnavailable && hasSyncedSource())) {
-                return "being copied from "
-                        + entry.getKey().name()
-                        + remaining(source.remainingBytes);
-            }
+    /** Returns how this copy relates to that of each other member. */
+    List<MemberCopy> memberCopies() {
+        var members = new ArrayList<MemberCopy>();
+        for (String name : context.nodes().unreachable()) {
+            long bytes = Math.max(0, unfetchedBytes.getOrDefault(name, 0L));
+            members.add(new MemberCopy(name, statusWithoutChannel(name), bytes));
         }
-        isStarting &= !context.nodes().members().isEmpty();
-        if (isStarting && storage.unindexedBytes() > 0) {
-            return "being verified" + remaining(storage.unindexedBytes());
-        }
-        if (lacksSource() || (isStarting && (hasNewHoles() || !isSynced()))) {
-            return "waiting for the copy of another node";
-        }
-        isStarting = false;
-        return null;
+        boolean hasNewHoles = !sources.isEmpty() && hasNewHoles();
+        sources.forEach(
+                (peer, source) ->
+                        members.add(
+                                new MemberCopy(
+                                        peer.name(),
+                                        statusOf(source, hasNewHoles),
+                                        Math.max(0, source.remainingBytes))));
+        return members;
     }
 
-    private static String remaining(long bytes) {
-        return ", " + Math.ceilDiv(bytes, 1 << 20) + " MiB remain";
+    private Status statusWithoutChannel(String name) {
+        if (!context.nodes().isAlive(name)) {
+            return Status.UNREACHABLE;
+        }
+        return context.nodes().isConnecting() ? Status.PENDING : Status.UNAVAILABLE;
+    }
+
+    private Status statusOf(Source source, boolean hasNewHoles) {
+        boolean isAhead = source.remainingBytes > source.toleratedBytes;
+        return switch (source.state) {
+            case SYNCING -> isAhead ? Status.AHEAD : Status.PENDING;
+            case SYNCED -> isAhead ? Status.AHEAD : hasNewHoles ? Status.PENDING : source.ownCopy;
+            // A pause in a long copy must not end it, unless another node has supplied the rest.
+            case UNAVAILABLE -> isAhead && !hasCompleteSource() ? Status.AHEAD : Status.UNAVAILABLE;
+            case NO_ROOM -> Status.STALLED;
+        };
+    }
+
+    /** Returns whether this node has caught up with a node that has a complete copy. */
+    boolean hasCompleteSource() {
+        return sources.values().stream()
+                .anyMatch(
+                        source ->
+                                source.state == SourceState.SYNCED
+                                        && source.ownCopy == Status.COMPLETE);
     }
 }

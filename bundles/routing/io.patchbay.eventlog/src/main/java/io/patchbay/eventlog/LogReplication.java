@@ -21,14 +21,29 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 
 /**
- * Serves one log to the {@link LogFetcher} of each connected node. A publication is acknowledged
- * when a majority of these nodes and this one has it; they confirm it with their next fetch.
- * Confined to the thread of the logs.
+ * Serves one log to the {@link LogFetcher} of each connected node, and acknowledges publications.
+ * Each fetch confirms what its sender has written.
+ *
+ * <p><b>When an event is acknowledged.</b> It is first committed on this node. Then:
+ *
+ * <ol>
+ *   <li>It is acknowledged as soon as a majority of this node and the connected nodes has it.
+ *   <li>Otherwise it waits for the connected nodes that keep up, at most for {@code
+ *       replication.timeout}. A node that misses the timeout is not waited for until it has caught
+ *       up.
+ *   <li>If no other node has it by then, it is acknowledged only if the loss of this node would
+ *       give readers a gap, which requires the {@link Standing} {@code KNOWN}, and if this node's
+ *       copy of it is intact.
+ * </ol>
+ *
+ * <p>Confined to the thread of the logs.
  */
 final class LogReplication {
     private static final Logger LOG = LoggerFactory.getLogger(LogReplication.class);
@@ -38,18 +53,35 @@ final class LogReplication {
 
     private final LogId id;
     private final LogStorage storage;
+    private final LogFetcher fetcher;
     private final LogContext context;
     private final LogCounters counters;
     private final Map<Peer, PeerState> peers = new LinkedHashMap<>();
     private final Deque<Batch> unconfirmed = new ArrayDeque<>();
 
-    /** Whether publications fail at once, until another node knows that this one writes again. */
-    private boolean isIsolated;
+    private Standing standing;
 
     /** Where the previous batch has ended. */
     private @Nullable Copy batched;
 
+    /**
+     * Whether the other members know that this node writes to the log. After an orderly stop they
+     * believe that they have all its events, and would report no gap if it were lost.
+     */
+    private enum Standing {
+        /** Another member knows it, or there is none. */
+        KNOWN,
+
+        /** None may know it, so publications wait for one. */
+        UNANNOUNCED,
+
+        /** That wait has timed out, so publications fail at once. */
+        ISOLATED
+    }
+
     private static final class PeerState {
+        final StartComparison start = new StartComparison();
+
         /** The latest request. */
         long fetchId;
 
@@ -88,6 +120,19 @@ final class LogReplication {
                                                     && batch.overlaps(hole.range()));
         }
 
+        /**
+         * Returns whether the peer, which lacks an event, has passed it and does not ask for it.
+         */
+        boolean hasEvicted(LogStorage.OldestEvent event) {
+            return has(event.stream(), event.head().end())
+                    && holes.stream()
+                            .filter(hole -> hole.stream().equals(event.stream()))
+                            .noneMatch(
+                                    hole ->
+                                            hole.range().start() <= event.head().offset()
+                                                    && event.head().offset() < hole.range().end());
+        }
+
         boolean has(StreamId stream, long end) {
             return confirmed.stream().anyMatch(copy -> isAtLeast(copy, stream, end));
         }
@@ -112,8 +157,15 @@ final class LogReplication {
         }
     }
 
-    LogReplication(LogId id, LogStorage storage, LogContext context, LogCounters counters) {
+    LogReplication(
+            LogId id,
+            LogStorage storage,
+            LogFetcher fetcher,
+            LogContext context,
+            LogCounters counters) {
         this.id = id;
+        this.fetcher = fetcher;
+        this.standing = storage.isHandedOver() ? Standing.UNANNOUNCED : Standing.KNOWN;
         this.storage = storage;
         this.context = context;
         this.counters = counters;
@@ -123,6 +175,7 @@ final class LogReplication {
     void onPeersChanged() {
         peers.keySet().retainAll(context.nodes().peers());
         context.nodes().peers().forEach(peer -> peers.putIfAbsent(peer, new PeerState()));
+        reportShorterCopy();
     }
 
     /** Returns whether all connected nodes know that this node's stream has ended. */
@@ -178,15 +231,17 @@ final class LogReplication {
 
     /** Answers requests, and acknowledges publications. Requires a commit. */
     void run() throws IOException {
-        if (storage.own().isSealed() && !peers.isEmpty()) {
+        if (standing == Standing.KNOWN && storage.own().isSealed() && !peers.isEmpty()) {
             storage.setHandedOver(true);
+            standing = Standing.UNANNOUNCED;
         }
         for (Map.Entry<Peer, PeerState> peer : peers.entrySet()) {
             respond(peer.getKey(), peer.getValue());
         }
-        if (storage.isHandedOver() && !storage.own().isSealed() && isKnownToWrite()) {
+        if (standing != Standing.KNOWN && !storage.own().isSealed() && isKnownToWrite()) {
             storage.setHandedOver(false);
-            endIsolation();
+            standing = Standing.KNOWN;
+            context.problems().clear(ProblemKind.HISTORY_ISOLATED, subject());
         }
         while (!unconfirmed.isEmpty() && !mustWait(unconfirmed.getFirst())) {
             acknowledge(unconfirmed.removeFirst());
@@ -218,6 +273,7 @@ final class LogReplication {
             state.fetchedAtNanos = now;
             state.needsWindow = false;
             state.updateHoles(fetch, now);
+            compareStarts(peer, state, fetch.oldestOrder(), now);
         }
         boolean isDue =
                 now - state.fetchedAtNanos
@@ -247,6 +303,54 @@ final class LogReplication {
         }
     }
 
+    private void compareStarts(Peer peer, PeerState state, long peerOrder, long now) {
+        boolean wasShorter = state.start.isShorter();
+        LogStorage.OldestEvent oldest = storage.oldestUnexpiredEvent();
+        // Unless this node has all events of the peer, those may be why the peer has evicted more.
+        if (oldest != null
+                && oldest.head().order() < peerOrder
+                && fetcher.isSyncedWith(peer)
+                && state.hasEvicted(oldest)) {
+            state.start.onEvictedByPeer(oldest.head().order(), peerOrder, now);
+        } else {
+            state.start.onEqual();
+        }
+        if (state.start.isShorter() != wasShorter) {
+            reportShorterCopy();
+        }
+    }
+
+    private void reportShorterCopy() {
+        Optional<String> message = describeShorterCopy((peer, start) -> start.isShorter());
+        if (message.isEmpty()) {
+            context.problems().clear(ProblemKind.HISTORY_DIFFERS, subject());
+        } else if (context.problems()
+                .raise(ProblemKind.HISTORY_DIFFERS, subject(), message.get())) {
+            LOG.warn(
+                    "The history of {} in realm {} differs: {}",
+                    id.uri(),
+                    id.realm(),
+                    message.get());
+        }
+    }
+
+    /** Describes which of some nodes may lack the oldest events of this copy, if any. */
+    Optional<String> describeShorterCopy(Set<String> nodes) {
+        long now = context.loop().nanoTime();
+        return describeShorterCopy(
+                (peer, start) -> nodes.contains(peer.name()) && start.mayBeShorter(now));
+    }
+
+    private Optional<String> describeShorterCopy(BiPredicate<Peer, StartComparison> isShorter) {
+        return peers.entrySet().stream()
+                .filter(peer -> isShorter.test(peer.getKey(), peer.getValue().start))
+                .findFirst()
+                .map(
+                        peer ->
+                                "node %s has evicted events that the rule keeps and that this node has; the directory of the log is %s"
+                                        .formatted(peer.getKey().name(), storage.dataId()));
+    }
+
     /**
      * Returns whether a node has events of the current stream that this process never sent. It was
      * then resumed from a snapshot of its virtual machine, and reuses their offsets.
@@ -255,6 +359,7 @@ final class LogReplication {
         return copy.stream().equals(storage.own().id()) && !storage.own().hasSent(copy.end());
     }
 
+    /** Applies the first two rules of the class comment. */
     private boolean mustWait(Batch batch) {
         Nodes nodes = context.nodes();
         int others = nodes.isConnecting() ? nodes.reachable().size() : peers.size();
@@ -262,7 +367,7 @@ final class LogReplication {
             return false;
         }
         boolean isOverdue = context.loop().nanoTime() - batch.deadlineNanos >= 0;
-        boolean mustWait = nodes.isConnecting() || (storage.isHandedOver() && !isIsolated);
+        boolean mustWait = nodes.isConnecting() || standing == Standing.UNANNOUNCED;
         for (Map.Entry<Peer, PeerState> peer : peers.entrySet()) {
             PeerState state = peer.getValue();
             if (state.missed != null || state.has(batch)) {
@@ -282,9 +387,10 @@ final class LogReplication {
         return mustWait && !isOverdue;
     }
 
+    /** Applies the third rule. */
     private void acknowledge(Batch batch) {
         if (!context.nodes().members().isEmpty() && copiesOf(batch) == 0) {
-            if (storage.isHandedOver()) {
+            if (standing != Standing.KNOWN) {
                 refuse(batch);
                 return;
             }
@@ -302,18 +408,20 @@ final class LogReplication {
     /** If this node were lost now, the other nodes would not know that events are missing. */
     private void refuse(Batch batch) {
         String reason = "the event history has reached no other node since this one started";
-        if (context.problems().raise(ProblemKind.HISTORY_ISOLATED, subject(), reason)) {
+        String message =
+                reason
+                        + "; it waits for one of "
+                        + String.join(", ", context.nodes().memberNames());
+        if (context.problems().raise(ProblemKind.HISTORY_ISOLATED, subject(), message)) {
             LOG.error(
-                    "Not acknowledging events of {} in realm {}: {}", id.uri(), id.realm(), reason);
+                    "Not acknowledging events of {} in realm {}: {}",
+                    id.uri(),
+                    id.realm(),
+                    message);
         }
-        isIsolated = true;
+        standing = Standing.ISOLATED;
         WampException error = Errors.unavailable(reason);
         batch.publications.forEach(publication -> publication.completeExceptionally(error));
-    }
-
-    private void endIsolation() {
-        isIsolated = false;
-        context.problems().clear(ProblemKind.HISTORY_ISOLATED, subject());
     }
 
     private String subject() {
@@ -325,6 +433,7 @@ final class LogReplication {
         unconfirmed.forEach(
                 batch -> batch.publications.forEach(each -> each.completeExceptionally(cause)));
         unconfirmed.clear();
-        endIsolation();
+        context.problems().clear(ProblemKind.HISTORY_ISOLATED, subject());
+        context.problems().clear(ProblemKind.HISTORY_DIFFERS, subject());
     }
 }

@@ -5,6 +5,7 @@ import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.concurrent.HybridLogicalClock;
+import io.patchbay.support.disk.CopyState;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.PrivateFiles;
@@ -47,12 +48,14 @@ final class LogStorage implements AutoCloseable {
     private static final long SCRUB_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
     private static final String HANDED_OVER = "handed-over";
 
+    private final String dataId;
     private final long key;
     private final TopicKeys keys;
     private final DataOwner owner;
     private final Path directory;
     private final LogContext context;
     private final HybridLogicalClock orderClock;
+    private final RetentionClock retentionClock;
 
     /** The streams by origin and epoch. An origin has at least one. */
     private final NavigableMap<Long, NavigableMap<Long, LogStream>> origins = new TreeMap<>();
@@ -61,14 +64,19 @@ final class LogStorage implements AutoCloseable {
     private HistoryRule rule;
     private @Nullable LogStream own;
     private Consumer<int[]> onAppended = topicKeys -> {};
-    private boolean isNew;
     private boolean isHandedOver;
     private long holesFound;
     private long reportedHoles;
     private long changes;
     private long scrubbedAtNanos;
+    private @Nullable OldestEvent oldestEvent;
+    private long oldestOrder = Long.MIN_VALUE;
+
+    /** The event that will be evicted next. */
+    record OldestEvent(StreamId stream, LogStream.Head head) {}
 
     LogStorage(String dataId, LogId id, HistoryRule rule, LogContext context) {
+        this.dataId = dataId;
         this.key = Keys.ofData(dataId);
         this.owner = EventLog.ownerOf(id);
         this.keys = new TopicKeys(id);
@@ -78,42 +86,38 @@ final class LogStorage implements AutoCloseable {
         this.context = context;
         this.directory = context.directory().of(dataId);
         this.orderClock = HybridLogicalClock.ofMicros(context.clock());
-    }
-
-    /** Takes the place of a storage whose files have failed, perhaps during their first copy. */
-    void succeed(LogStorage failed) {
-        isNew = failed.isNew;
+        this.retentionClock = new RetentionClock(context.clock(), context.loop()::nanoTime);
     }
 
     /** Loads the streams, which may then be evicted. */
     void load() throws IOException {
         PrivateFiles.createDirectories(directory);
         PrivateFiles.syncDirectory(context.directory().path());
+        long lastOrder = 0;
         for (StreamId id : storedStreams()) {
-            orderClock.observe(add(id).lastOrder());
+            lastOrder = Math.max(lastOrder, add(id).lastOrder());
         }
-        isNew |= origins.isEmpty();
+        orderClock.observe(lastOrder);
+        retentionClock.start(
+                lastOrder == 0 ? Long.MAX_VALUE : orderClock.toInstant(lastOrder).toEpochMilli());
         isHandedOver = Files.exists(directory.resolve(HANDED_OVER));
-        if (origins.isEmpty()
-                && context.nodes().isLoading()
-                && !context.nodes().members().isEmpty()) {
+        if (is(CopyState.COPYING) && !context.nodes().members().isEmpty()) {
             setHandedOver(true); // the marker may have been lost with the disk
         }
     }
 
-    /** Returns whether this copy has started empty, and has not caught up with the others yet. */
-    boolean isNew() {
-        return isNew;
+    /** Returns whether this copy is in a state of its lifecycle. */
+    boolean is(CopyState state) {
+        return context.lifecycle().is(dataId, state);
     }
 
-    /**
-     * @param hasSource whether another node has supplied its copy
-     */
-    void onCaughtUp(boolean hasSource) {
-        if (isNew && hasSource) {
-            DamageReports.resolve(directory);
-        }
-        isNew = false;
+    String dataId() {
+        return dataId;
+    }
+
+    /** Ends the report that the directory has vanished, because another node has supplied it. */
+    void onRestoredFromSource() {
+        DamageReports.resolve(directory);
     }
 
     /** Ends the reports of losses of unknown size. The holes that remain are lost. */
@@ -339,8 +343,10 @@ final class LogStorage implements AutoCloseable {
             beginEpoch(false); // the node was about to be decommissioned
         }
         long order = orderClock.next();
+        oldestOrder = Math.min(oldestOrder, order);
         long index = own().nextIndex();
-        var event = new LoggedEvent(publication, context.clock().millis(), topic, body);
+        long time = retentionClock.timeOfNewEvent(rule.age());
+        var event = new LoggedEvent(publication, time, topic, body);
         var record = new ByteSink();
         LogEntry.encode(record, own().id(), order, index, event);
         int[] topicKeys = keys.ofTopic(topic);
@@ -387,7 +393,7 @@ final class LogStorage implements AutoCloseable {
     private boolean mayHaveBeenSkipped(StreamId id) {
         var previous = streamsOf(id.origin()).lowerEntry(id.epoch());
         LogStream next = successorOf(id);
-        return !isNew
+        return !is(CopyState.COPYING)
                 && previous != null
                 && previous.getValue().isSealed()
                 && next != null
@@ -406,6 +412,7 @@ final class LogStorage implements AutoCloseable {
             end = records.getLast().end();
         }
         if (chunk.offset() < stream.end() && stream.repair(records)) {
+            oldestOrder = Long.MIN_VALUE;
             changes++;
         }
         if (stream == own) {
@@ -431,6 +438,7 @@ final class LogStorage implements AutoCloseable {
         }
         int[] topicKeys = keys.ofTopic(entry.event().topic());
         orderClock.observe(entry.order());
+        oldestOrder = Math.min(oldestOrder, entry.order());
         stream.append(
                 record.bytes(), record.bytes().length, entry.order(), entry.index(), topicKeys);
         onAppended.accept(topicKeys);
@@ -518,10 +526,7 @@ final class LogStorage implements AutoCloseable {
      */
     boolean evict() throws IOException {
         List<LogStream> streams = streams();
-        long oldestTime =
-                rule.age().isZero()
-                        ? Long.MIN_VALUE
-                        : context.clock().millis() - rule.age().toMillis();
+        long oldestTime = retentionClock.expiredBefore(rule.age());
         int evicted = 0;
         while (evicted < MAX_EVICTIONS_PER_ROUND && evictOldest(streams, oldestTime)) {
             evicted++;
@@ -554,8 +559,12 @@ final class LogStorage implements AutoCloseable {
             }
         }
         if (oldest == null || oldestStream == null) {
+            oldestEvent = null;
+            oldestOrder = Long.MAX_VALUE;
             return false;
         }
+        oldestEvent = new OldestEvent(oldestStream.id(), oldest);
+        oldestOrder = oldest.order();
         boolean exceedsLimit =
                 (rule.hasEventLimit() && count > rule.events())
                         || bytes > rule.bytes()
@@ -580,6 +589,27 @@ final class LogStorage implements AutoCloseable {
         evictedTopicsOf(id.origin())
                 .add(keys.ofTopic(head.topic()), id.lineage(), head.offset(), head.end());
         stream.evict(head);
+    }
+
+    /**
+     * Returns the order of the oldest event, or a lower number until the next {@link #evict} has
+     * found it. It is {@link Long#MAX_VALUE} if there is no event.
+     */
+    long oldestOrder() {
+        return oldestOrder;
+    }
+
+    /**
+     * Returns the oldest event as of the last {@link #evict}, or {@code null} if there is none or
+     * only the {@link RetentionClock} keeps it.
+     */
+    @Nullable OldestEvent oldestUnexpiredEvent() {
+        boolean isExpired =
+                oldestEvent != null
+                        && !rule.age().isZero()
+                        && oldestEvent.head.timeMillis()
+                                < context.clock().millis() - rule.age().toMillis();
+        return isExpired ? null : oldestEvent;
     }
 
     private boolean isRedundant(LogStream stream) {

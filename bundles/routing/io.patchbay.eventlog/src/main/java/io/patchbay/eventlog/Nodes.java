@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The members of the cluster and the channels to them. Confined to the thread of the logs. */
 final class Nodes {
@@ -18,7 +19,7 @@ final class Nodes {
     private Set<Long> reachable = Set.of();
     private Set<Long> removed = Set.of();
     private List<String> unreachable = List.of();
-    private boolean isLoading = true;
+    private Set<String> alive = Set.of();
     private boolean isStarting = true;
     private boolean isConnecting;
 
@@ -30,7 +31,7 @@ final class Nodes {
     /** Reads the membership again. */
     void refresh() {
         var others = new TreeSet<>(membership.members());
-        var alive = new TreeSet<>(membership.reachable());
+        alive = new TreeSet<>(membership.reachable());
         alive.addAll(peers.keySet());
         others.addAll(alive);
         self = Keys.of(membership.self());
@@ -46,15 +47,6 @@ final class Nodes {
         return names.stream()
                 .map(name -> Keys.of(name))
                 .collect(Collectors.toCollection(HashSet::new));
-    }
-
-    /** Returns whether the logs that are opened now belong to the start, and not to a new rule. */
-    boolean isLoading() {
-        return isLoading;
-    }
-
-    void endLoading() {
-        isLoading = false;
     }
 
     /** Stops waiting for the channels to reachable nodes, which may not have this bundle. */
@@ -81,6 +73,16 @@ final class Nodes {
     /** Returns the keys of the other members that are alive, with or without a channel. */
     Set<Long> reachable() {
         return reachable;
+    }
+
+    /** Returns whether another member is alive, with or without a channel. */
+    boolean isAlive(String name) {
+        return alive.contains(name);
+    }
+
+    /** Returns the names of the other members, including those that are down. */
+    List<String> memberNames() {
+        return Stream.concat(peers.keySet().stream(), unreachable.stream()).sorted().toList();
     }
 
     /** Returns the keys of the nodes that will not return with their data. */

@@ -37,6 +37,7 @@ sealed interface ReplicationMessage {
      * @param holes what the sender lacks within them
      * @param unconfirmed spans the holes of each of the receiver's streams. Unlike those, it is
      *     part of every request
+     * @param oldestOrder see {@link LogStorage#oldestOrder}
      */
     record Fetch(
             long log,
@@ -45,7 +46,8 @@ sealed interface ReplicationMessage {
             List<Long> connectedOrigins,
             List<Copy> copies,
             List<Hole> holes,
-            List<Hole> unconfirmed)
+            List<Hole> unconfirmed,
+            long oldestOrder)
             implements ReplicationMessage {}
 
     /** The state of a stream on the sender of a {@link Fetch}. */
@@ -57,15 +59,18 @@ sealed interface ReplicationMessage {
     /**
      * The response to a {@link Fetch}.
      *
-     * @param remainingBytes how much more the sender has, {@link #UNAVAILABLE} or {@link #NEW_COPY}
+     * @param remainingBytes how much more the sender has, or one of the constants
      */
     record Records(long log, long id, long remainingBytes, List<Chunk> chunks)
             implements ReplicationMessage {
         /** States that the sender cannot access its copy. */
         static final long UNAVAILABLE = -1;
 
-        /** States that the sender has no more, but has started empty and not caught up yet. */
-        static final long NEW_COPY = -2;
+        /** States that the sender has no more, but that it has no complete copy. */
+        static final long INCOMPLETE = -2;
+
+        /** States that the sender has a copy, but lacks the rule with which to serve it. */
+        static final long DETACHED = -3;
 
         /** Returns the size of the content of the chunks. */
         long bytes() {
@@ -94,6 +99,7 @@ sealed interface ReplicationMessage {
                 writeList(sink, fetch.copies, copy -> write(sink, copy));
                 writeList(sink, fetch.holes, hole -> write(sink, hole));
                 writeList(sink, fetch.unconfirmed, hole -> write(sink, hole));
+                sink.putLong(fetch.oldestOrder);
             }
             case Records records -> {
                 sink.put(RECORDS, log());
@@ -159,7 +165,8 @@ sealed interface ReplicationMessage {
                                     in,
                                     () -> new Copy(readStream(in), in.getLong(), in.get() != 0)),
                             readList(in, () -> readHole(in)),
-                            readList(in, () -> readHole(in)));
+                            readList(in, () -> readHole(in)),
+                            in.getLong());
             case RECORDS ->
                     new Records(
                             in.getLong(),

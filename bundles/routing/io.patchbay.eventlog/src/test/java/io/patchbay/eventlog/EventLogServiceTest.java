@@ -363,7 +363,8 @@ class EventLogServiceTest {
                         List.of(),
                         List.of(neverSent),
                         List.of(),
-                        List.of()),
+                        List.of(),
+                        Long.MIN_VALUE),
                 b);
         cluster.heal();
 
@@ -563,6 +564,7 @@ class EventLogServiceTest {
     @Test
     void groupsWritesOfDurableSubscriptions() {
         startCluster(1, 100, false);
+        long commits = cluster.store.commits();
         List<CompletableFuture<EventPage>> reads =
                 IntStream.range(0, 50)
                         .mapToObj(i -> a.read(start, 1, subscription("s" + i)))
@@ -571,7 +573,7 @@ class EventLogServiceTest {
         reads.forEach(this::await);
 
         assertThat(storedSubscriptions()).isEqualTo(50);
-        assertThat(cluster.store.commits()).isEqualTo(2);
+        assertThat(cluster.store.commits()).isEqualTo(commits + 2);
     }
 
     @Test

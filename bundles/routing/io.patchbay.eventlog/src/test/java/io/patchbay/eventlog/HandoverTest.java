@@ -32,7 +32,7 @@ class HandoverTest {
                 leaving.stall(staying);
                 var stored = leaving.publish(publication, new byte[1]);
                 handOver(cluster);
-                assertThat(handOver(cluster)).singleElement().asString().endsWith("copied to n1");
+                assertThat(handOver(cluster)).singleElement().asString().contains("copied to n1");
                 cluster.heal();
                 assertThat(handOver(cluster)).isEmpty();
                 assertThat(stored).isCompleted();
@@ -78,8 +78,12 @@ class HandoverTest {
             cluster.settle();
             assertThat(stored).isCompleted();
             cluster.nodes.getFirst().service.detach(cluster.log);
+            cluster.advance(Duration.ofSeconds(1));
 
-            assertThat(handOver(cluster)).singleElement().asString().contains("detached purge");
+            assertThat(handOver(cluster))
+                    .singleElement()
+                    .asString()
+                    .containsPattern("give up its [1-9][0-9]* bytes with 'patchbay detached purge");
             assertThat(
                             DataCatalog.mayListData(
                                     cluster.nodes.getFirst().directory.resolve("catalog")))

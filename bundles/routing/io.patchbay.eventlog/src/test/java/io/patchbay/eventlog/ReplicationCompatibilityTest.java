@@ -48,7 +48,8 @@ class ReplicationCompatibilityTest extends ClusterCodecContract {
                                 List.of(2L),
                                 List.of(new Copy(STREAM, 3, false)),
                                 List.of(new Hole(STREAM, new Range(1, 2))),
-                                List.of())
+                                List.of(),
+                                5)
                         .encode(),
                 "receipt",
                 new Receipt(LOG, 1).encode(),

@@ -73,7 +73,7 @@ final class SimulatedCluster implements AutoCloseable {
     final List<SimulatedNode> nodes = new ArrayList<>();
     final MemoryStore store = new MemoryStore();
     final Set<String> removedNodes = new HashSet<>();
-    final HistoryRule rule;
+    HistoryRule rule;
     final LogId log;
     private final Map<Set<SimulatedNode>, InMemoryChannel> channels = new HashMap<>();
     private final Path root;
@@ -299,10 +299,17 @@ final class SimulatedCluster implements AutoCloseable {
 
         /** Returns the directories of the streams. */
         List<Path> streams() throws IOException {
-            return LogDirectory.list(new LogDirectory(directory).of(Keys.hex(Keys.ofLog(log))))
-                    .stream()
-                    .filter(Files::isDirectory)
-                    .toList();
+            return LogDirectory.list(logDirectory()).stream().filter(Files::isDirectory).toList();
+        }
+
+        Path logDirectory() {
+            return new LogDirectory(directory).of(Keys.hex(Keys.ofLog(log)));
+        }
+
+        long heldEvents() {
+            CompletableFuture<List<LogStatus>> logs = service.statusOf(log.realm());
+            settle();
+            return logs.resultNow().stream().mapToLong(LogStatus::events).sum();
         }
 
         void loseDisk() {

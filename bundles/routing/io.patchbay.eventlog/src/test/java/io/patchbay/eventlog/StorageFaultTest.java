@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -257,6 +258,10 @@ class StorageFaultTest {
         }
         assertThat(a.isReady()).isTrue();
         a.kill();
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(b.service.unmetCondition().orElseThrow()).contains("cluster forget n0", "MiB");
+        b.stop();
+        b.start();
         cluster.advance(Duration.ofMinutes(2));
         assertThat(b.isReady()).isFalse();
 
@@ -494,6 +499,36 @@ class StorageFaultTest {
         advanceWithFullShare(Duration.ofSeconds(12));
 
         assertThat(b.isReady()).isTrue();
+    }
+
+    @Test
+    void staysUnreadyAfterRestartWhileFirstCopyDoesNotFit() {
+        startCluster(2, 1000, 1 << 20);
+        publish(a, 3, 1);
+        b.loseDisk();
+        for (int start = 0; start < 2; start++) {
+            b.start();
+            b.linkAll();
+            advanceWithFullShare(Duration.ofSeconds(70));
+            assertThat(b.service.unmetCondition().orElseThrow()).contains("n0", "add disk space");
+            b.kill();
+        }
+    }
+
+    @Test
+    void becomesReadyWithNewRuleWhileMemberIsDead() {
+        startCluster(3, 1000, 1 << 20);
+        cluster.nodes.forEach(SimulatedNode::stop);
+        var added = new LogId(cluster.log.realm(), 0, cluster.log.match(), Uri.of("com."));
+        for (SimulatedNode node : List.of(a, b)) {
+            node.startWithoutLogs();
+            node.service.open(added, cluster.rule);
+            node.service.open(cluster.log, cluster.rule);
+            node.service.retainOnly(Set.of(added, cluster.log));
+            node.linkAll();
+            cluster.advance(Duration.ofSeconds(2));
+            assertThat(node.isReady()).isTrue();
+        }
     }
 
     @Test

@@ -51,6 +51,12 @@ final class QueuePeers {
         return names;
     }
 
+    /** Returns the names of the members that are down or cut off. */
+    Set<String> unreachableNames() {
+        Cluster current = cluster;
+        return current == null ? Set.of() : current.unreachableNodeNames();
+    }
+
     /**
      * Returns whether an unreachable node can be presumed failed, which requires that this node is
      * neither discovering nor isolated.

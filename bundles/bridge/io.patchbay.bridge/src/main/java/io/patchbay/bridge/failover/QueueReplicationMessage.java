@@ -85,13 +85,20 @@ sealed interface QueueReplicationMessage {
     /**
      * Sent by a node that is starting. The reply is a {@link Backlog}.
      *
-     * @param isNew whether the sender has never been ready, and may thus replace another node
+     * @param isNew whether the sender is making its first copy, and may thus replace another node
      * @param nodes the nodes that the sender reaches; copies on others do not count
      */
     record BacklogQuery(boolean isNew, Set<String> nodes) implements QueueReplicationMessage {}
 
-    /** The bytes on the sender that still need a second copy, and the nodes that it reaches. */
-    record Backlog(long bytes, Set<String> nodes) implements QueueReplicationMessage {}
+    /**
+     * The reply to a {@link BacklogQuery}.
+     *
+     * @param bytes those on the sender that still need a second copy
+     * @param nodes those that the sender reaches
+     * @param isSource see {@link io.patchbay.support.disk.CopyLifecycle#isSource}
+     */
+    record Backlog(long bytes, Set<String> nodes, boolean isSource)
+            implements QueueReplicationMessage {}
 
     /**
      * Asks a node to add records of a leaving node to its own queue. It replies with {@link Moved}.
@@ -159,6 +166,7 @@ sealed interface QueueReplicationMessage {
                 sink.put(8);
                 sink.putLong(backlog.bytes);
                 writeList(sink, backlog.nodes, name -> writeString(sink, name));
+                sink.put(backlog.isSource ? 1 : 0);
             }
         }
         return Arrays.copyOf(sink.array(), sink.length());
@@ -206,7 +214,7 @@ sealed interface QueueReplicationMessage {
                             buffer.getLong(),
                             readList(buffer, () -> readRecord(buffer)));
             case 7 -> new BacklogQuery(buffer.get() != 0, readNames(buffer));
-            case 8 -> new Backlog(buffer.getLong(), readNames(buffer));
+            case 8 -> new Backlog(buffer.getLong(), readNames(buffer), buffer.get() != 0);
             case 9 ->
                     new Move(
                             readQueueId(buffer),

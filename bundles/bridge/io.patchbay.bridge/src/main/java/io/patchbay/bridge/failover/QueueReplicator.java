@@ -17,17 +17,19 @@ import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.queue.ReplicatedQueue;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.disk.CopyLifecycle;
+import io.patchbay.support.disk.CopyState;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,20 +68,17 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     /** The bytes that are verified per second, shared among all queues and replicas. */
     private static final long VERIFY_BYTES = 4 << 20;
 
-    /** The file that exists once this node has been ready. */
-    private static final String READY_MARKER = "_ready";
-
     private static final int REPORT_INTERVAL_TICKS = 5;
     private static final long FLUSH_TIMEOUT_MILLIS = 1000;
 
-    private final Path directory;
     private final QueuedEventCodec codec;
-    private final ReplicationGate gate;
+    private final CopyLifecycle lifecycle = new CopyLifecycle("bridge", "the bridge data");
     private final AtomicBoolean isTickScheduled = new AtomicBoolean();
     private long ticks;
     private boolean isClosed;
     private final EventLoopExecutor loop;
     private final QueuePeers peers = new QueuePeers();
+    private final Backlogs backlogs = new Backlogs(peers);
     private final Map<String, ReplicationHandle> localQueues = new ConcurrentHashMap<>();
     private final QueueReplicaStore replicas;
     private final QueueFollower follower;
@@ -161,8 +160,6 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         this.loop = loop;
         this.isEnabled = !failoverTimeout.isZero();
         this.replicas = new QueueReplicaStore(directory, realms, loop.nanoTime());
-        this.directory = directory;
-        this.gate = new ReplicationGate(peers, !Files.exists(directory.resolve(READY_MARKER)));
         this.codec = new QueuedEventCodec(formats);
         this.follower =
                 new QueueFollower(replicas, peers, this::findFailoverTarget, failoverTimeout, loop);
@@ -172,6 +169,11 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         return Optional.ofNullable(localQueues.get(mapping))
                 .filter(queue -> isEnabled || peers.isLeaving())
                 .map(queue -> queue.failoverTarget);
+    }
+
+    /** Returns the states of the mappings' data, which their catalog must drive. */
+    public CopyLifecycle lifecycle() {
+        return lifecycle;
     }
 
     /** Sets the cluster that this router has joined. */
@@ -191,7 +193,8 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                 outbox,
                 (source, records, isUrgent) -> {
                     List<QueuedEvent> events = source.toEvents(records, codec);
-                    return target.takeOver(events, isUrgent).thenApply(done -> events.size());
+                    return takeOver(outbox, target, records, events, isUrgent)
+                            .thenApply(done -> events.size());
                 },
                 move -> {
                     List<QueuedEvent> events =
@@ -200,10 +203,23 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                         throw new IOException("an event cannot be decoded");
                     }
                     if (!target.hasRoomFor(events)) {
-                        throw new IOException("the queue is full");
+                        throw new IOException(
+                                "the queue is full; restore its destination, or raise queue.bytes_max");
                     }
-                    return target.takeOver(events, true);
+                    return takeOver(outbox, target, move.records(), events, true);
                 });
+    }
+
+    private CompletionStage<Void> takeOver(
+            DurableOutbox outbox,
+            FailoverTarget target,
+            List<JournalRecord> records,
+            List<QueuedEvent> events,
+            boolean isUrgent) {
+        long bytes = records.stream().mapToLong(it -> it.end() - it.position()).sum();
+        return target.takeOver(events, isUrgent)
+                .thenRunAsync(
+                        () -> runLoggingErrors(() -> outbox.files().onTakenOver(bytes)), loop);
     }
 
     /** Starts replicating and verifying a mapping's dead letters. */
@@ -213,11 +229,11 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                 deadLetters,
                 (source, records, isUrgent) -> {
                     List<DeadLetter> batch = source.toDeadLetters(records);
-                    deadLetters.addFromQueue(batch);
+                    deadLetters.takeOver(batch);
                     return CompletableFuture.completedStage(batch.size());
                 },
                 move -> {
-                    deadLetters.addWithoutEviction(move.records());
+                    deadLetters.takeOverIfRoom(move.records());
                     return CompletableFuture.completedStage(null);
                 });
     }
@@ -325,6 +341,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     private void verify() {
         var queues = new ArrayList<ReplicatedQueue>();
         localQueues.values().forEach(handle -> queues.add(handle.leader.queue));
+        queues.forEach(queue -> runLoggingErrors(queue.files()::reduceTakenOverBytes));
         replicas.all().forEach(replica -> queues.add(replica.outbox));
         long waiting =
                 queues.stream()
@@ -343,11 +360,13 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     }
 
     private void queryBacklogs() {
-        if (!gate.isOpen()) {
-            BacklogQuery query = gate.query();
-            gate.onBacklog(peers.localNodeName(), backlog(query));
-            peers.broadcast(query);
+        if (lifecycle.unmetCondition().isEmpty()) {
+            backlogs.clear();
+            return;
         }
+        var query = new BacklogQuery(lifecycle.isAny(CopyState.COPYING), peers.reachableNames());
+        backlogs.put(peers.localNodeName(), backlog(query));
+        peers.broadcast(query);
     }
 
     private Backlog backlog(BacklogQuery query) {
@@ -355,27 +374,18 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         for (ReplicationHandle queue : localQueues.values()) {
             bytes += queue.leader.backlogBytes(query.nodes());
         }
-        return new Backlog(isEnabled ? bytes : 0, peers.reachableNames());
+        return new Backlog(isEnabled ? bytes : 0, peers.reachableNames(), lifecycle.isSource());
     }
 
     /**
-     * Returns what must still be copied before the next node may be replaced. Once empty, it stays
-     * empty, so call it only when the mappings and the other nodes are known. Does not block.
+     * Returns what must still be copied before the next node may be replaced, or empty. This can
+     * end a wait, so call it only when the mappings and the other nodes are known. Does not block.
      */
     public Optional<String> unmetCondition() {
-        if (gate.isOpen()) {
-            return Optional.empty();
+        if (lifecycle.unmetCondition().isPresent()) {
+            lifecycle.onAllCompared(isEnabled ? backlogs.memberCopies(loop.nanoTime()) : List.of());
         }
-        Optional<String> condition =
-                gate.update(isEnabled && !localQueues.isEmpty(), loop.nanoTime());
-        if (condition.isEmpty()) {
-            execute(
-                    () ->
-                            Files.write(
-                                    Files.createDirectories(directory).resolve(READY_MARKER),
-                                    new byte[0]));
-        }
-        return condition;
+        return lifecycle.unmetCondition();
     }
 
     /** Waits briefly until the followers have the latest events, before this node stops. */
@@ -466,7 +476,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                 }
             }
             case BacklogQuery query -> peer.send(backlog(query));
-            case Backlog backlog -> gate.onBacklog(peer.node().name(), backlog);
+            case Backlog backlog -> backlogs.put(peer.node().name(), backlog);
         }
     }
 
@@ -559,7 +569,11 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         replicas.all().stream()
                 .filter(replica -> !replica.isEmpty())
                 .forEach(
-                        replica -> pending.add("this node still holds a copy of " + replica.queue));
+                        replica ->
+                                pending.add(
+                                        "this node still holds a copy of "
+                                                + replica.queue
+                                                + ", until another node has it; if this lasts, see 'patchbay cluster problems'"));
         // Queues precede their dead letters, to which they can pass events meanwhile.
         for (ReplicationHandle queue : new TreeMap<>(localQueues).values()) {
             try {

@@ -68,7 +68,7 @@ public final class MappingData {
         this.sessions = sessions;
         this.catalog =
                 new DataCatalog(
-                        "bridge",
+                        replicator.lifecycle(),
                         catalogFile,
                         new Layout(directory, replicator),
                         InstantSource.system());

@@ -236,6 +236,12 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
 
     private synchronized void add(Collection<DeadLetter> batch, boolean isDraining)
             throws IOException {
+        append(batch, isDraining);
+        evictBeyondLimit();
+    }
+
+    private synchronized void append(Collection<DeadLetter> batch, boolean isDraining)
+            throws IOException {
         reopenIfFailed();
         long batchBytes = batch.stream().mapToLong(DeadLetterQueue::maxBytesOf).sum();
         Disk.Lease space = journal.reserve(batch.size(), batchBytes, isDraining);
@@ -258,16 +264,25 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         return records.stream().filter(record -> index.covers(record.position())).toList();
     }
 
-    /** Appends the records of another queue durably, or throws if that would evict an entry. */
-    public synchronized void addWithoutEviction(List<JournalRecord> records) throws IOException {
+    /** Appends the dead letters of another node durably. They do not count toward the limit. */
+    public synchronized void takeOver(Collection<DeadLetter> batch) throws IOException {
+        long bytes = index.bytes();
+        append(batch, true);
+        files.onTakenOver(Math.max(0, index.bytes() - bytes));
+        files.onChange();
+    }
+
+    /** Like {@link #takeOver}, but throws if the records of the other queue exceed the limit. */
+    public synchronized void takeOverIfRoom(List<JournalRecord> records) throws IOException {
         if (index.bytes()
                         + records.stream()
                                 .mapToLong(record -> record.end() - record.position())
                                 .sum()
                 > limitBytes) {
-            throw new IOException("the dead-letter queue is full");
+            throw new IOException(
+                    "the dead-letter queue is full; replay or purge its entries, or raise dead_letters.bytes_max");
         }
-        add(
+        takeOver(
                 records.stream()
                         .map(record -> decode(record.position(), ByteBuffer.wrap(record.bytes())))
                         .toList());
@@ -309,11 +324,15 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         commit();
         added.forEach(index::add);
         listeners.forEach(Runnable::run);
-        if (index.bytes() > limitBytes) {
-            int evicted = removeOldestWhile(id -> index.bytes() > limitBytes);
+    }
+
+    private synchronized void evictBeyondLimit() throws IOException {
+        long maxBytes = limitBytes + files.takenOverBytes();
+        if (index.bytes() > maxBytes) {
+            int evicted = removeOldestWhile(id -> index.bytes() > maxBytes);
             if (indexedHoles != journal.holesFound()) {
                 refreshIndex(); // the damaged entries have counted toward the limit
-                evicted = removeOldestWhile(id -> index.bytes() > limitBytes);
+                evicted = removeOldestWhile(id -> index.bytes() > maxBytes);
             }
             dropped += evicted;
         }

@@ -160,10 +160,10 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         }
     }
 
-    /** Includes what a takeover has added beyond the limit, which one event must not displace. */
+    /** Includes what takeovers have added, also one that is still in progress. */
     @Override
     public long capacityWhenDropping(long maxBytes) {
-        return Math.max(maxBytes, bytes());
+        return Math.max(maxBytes + files.takenOverBytes(), bytes());
     }
 
     @Override

@@ -57,12 +57,13 @@ public final class QueueJournal implements AutoCloseable {
     private boolean isClosed;
 
     /** The content of the state file. Skipped ranges were passed without reading their records. */
-    private record State(long id, String follower, List<Range> skipped) {
+    private record State(long id, String follower, List<Range> skipped, long takenOverBytes) {
         byte[] encode() {
             var sink = new ByteSink();
             sink.putLong(id);
             LengthPrefixed.writeString(sink, follower);
             writeRanges(sink, skipped);
+            sink.putLong(takenOverBytes);
             sink.putInt(Hashes.crc32c(sink.array(), 0, sink.length()));
             return Arrays.copyOf(sink.array(), sink.length());
         }
@@ -99,7 +100,7 @@ public final class QueueJournal implements AutoCloseable {
         if (!isEmpty && (hasState || journal.end() > 0)) {
             reportState();
         }
-        state = new State(0, "", join(List.of(new Range(0, journal.start())), List.of()));
+        state = new State(0, "", join(List.of(new Range(0, journal.start())), List.of()), 0);
         try {
             regenerateId();
         } catch (IOException e) {
@@ -121,7 +122,10 @@ public final class QueueJournal implements AutoCloseable {
             int length = bytes.limit() - Integer.BYTES;
             return length > 0 && bytes.getInt(length) == Hashes.crc32c(bytes.array(), 0, length)
                     ? new State(
-                            bytes.getLong(), LengthPrefixed.readString(bytes), readRanges(bytes))
+                            bytes.getLong(),
+                            LengthPrefixed.readString(bytes),
+                            readRanges(bytes),
+                            bytes.getLong())
                     : null;
         } catch (NoSuchFileException e) {
             return null;
@@ -168,7 +172,12 @@ public final class QueueJournal implements AutoCloseable {
 
     /** Assigns a new ID, after which other nodes take over their replicas. */
     public synchronized void regenerateId() throws IOException {
-        update(new State(ThreadLocalRandom.current().nextLong(), state.follower, state.skipped));
+        update(
+                new State(
+                        ThreadLocalRandom.current().nextLong(),
+                        state.follower,
+                        state.skipped,
+                        state.takenOverBytes));
     }
 
     /** Returns the ID, as sent to brokers, of the event that ends at a position. */
@@ -182,7 +191,32 @@ public final class QueueJournal implements AutoCloseable {
     }
 
     public synchronized void setFollower(String node) throws IOException {
-        update(new State(state.id, node, state.skipped));
+        update(new State(state.id, node, state.skipped, state.takenOverBytes));
+    }
+
+    /**
+     * Returns the size by which the queue may exceed its limit before it evicts. What comes from
+     * another node was within the limit there, so moving it must not displace anything.
+     */
+    public long takenOverBytes() {
+        return state.takenOverBytes;
+    }
+
+    /** Records durably that records of another node were added. */
+    public synchronized void onTakenOver(long bytes) throws IOException {
+        setTakenOverBytes(state.takenOverBytes + bytes);
+    }
+
+    /** Returns to the configured limit as the queue drains, in a few steps. */
+    public synchronized void reduceTakenOverBytes() throws IOException {
+        long bytes = journal.end() - journal.start();
+        if (2 * bytes < state.takenOverBytes) {
+            setTakenOverBytes(bytes);
+        }
+    }
+
+    private void setTakenOverBytes(long bytes) throws IOException {
+        update(new State(state.id, state.follower, state.skipped, bytes));
     }
 
     /**
@@ -193,7 +227,12 @@ public final class QueueJournal implements AutoCloseable {
                 ranges.stream()
                         .map(range -> new Range(range.start(), Math.min(range.end(), before)))
                         .toList();
-        update(new State(state.id, state.follower, join(state.skipped, clipped)));
+        update(
+                new State(
+                        state.id,
+                        state.follower,
+                        join(state.skipped, clipped),
+                        state.takenOverBytes));
     }
 
     /**

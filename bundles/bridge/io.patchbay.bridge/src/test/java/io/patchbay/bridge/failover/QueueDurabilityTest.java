@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.bridge.failover.SimulatedCluster.Member;
 import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
@@ -237,7 +238,7 @@ class QueueDurabilityTest {
         cluster.start("n2").setFull(true);
         QueueReplicator added = cluster.start("n3").replicator();
         for (int i = 0; i < 80; i++) {
-            assertThat(added.unmetCondition().orElseThrow()).contains("bytes left", "n2");
+            assertThat(added.unmetCondition().orElseThrow()).contains("from n2, 1 MiB remain");
             node("n2").replicator().unmetCondition();
             cluster.advanceSeconds(1);
         }
@@ -245,6 +246,63 @@ class QueueDurabilityTest {
 
         node("n2").setFull(false);
         awaitReady("n3");
+    }
+
+    @Test
+    void replacementStaysUnreadyAfterRestartWithoutItsSource() throws IOException {
+        cluster.kill("n2");
+        cluster.wipeDisk("n2");
+        cluster.kill("n1");
+        cluster.start("n2");
+        cluster.kill("n2");
+        QueueReplicator replacement = cluster.start("n2").replicator();
+        for (int i = 0; i < 80; i++) {
+            assertThat(replacement.unmetCondition().orElseThrow()).contains("cluster forget n1");
+            cluster.advanceSeconds(1);
+        }
+
+        cluster.start("n1");
+        awaitReady("n2");
+        cluster.kill("n1");
+        cluster.kill("n2");
+
+        assertThat(cluster.start("n2").replicator().unmetCondition()).isEmpty();
+    }
+
+    @Test
+    void takeoverOfDeadLettersEvictsNoneAndLeavesRoomForOwnOnes() throws IOException {
+        List<DeadLetter> tenth = List.of(DeadLetter.of("large", new byte[100_000]));
+        for (int i = 0; i < 7; i++) {
+            node("n1").deadLetters.add(tenth);
+            node("n2").deadLetters.add(tenth);
+        }
+        cluster.advanceSeconds(2);
+        cluster.kill("n2");
+        cluster.wipeDisk("n2");
+        cluster.start("n2");
+        awaitReady("n2");
+        cluster.kill("n1");
+        DeadLetterQueue merged = cluster.start("n1").deadLetters;
+        cluster.advanceSeconds(2);
+        merged.add(tenth);
+
+        assertThat(merged.size()).isEqualTo(2 + 7 + 7 + 1);
+
+        merged.remove(merged.ids());
+        cluster.advanceSeconds(2);
+        for (int i = 0; i < 11; i++) {
+            merged.add(tenth);
+        }
+        assertThat(merged.dropped()).as("the limit applies again").isOne();
+    }
+
+    @Test
+    void takeoverRaisesSizeAtWhichQueueDropsOldestEvents() throws IOException {
+        long bytes = node("n1").outbox.bytes();
+        cluster.kill("n1");
+        cluster.advanceSeconds(10);
+
+        assertThat(node("n2").outbox.capacityWhenDropping(1 << 20)).isEqualTo((1 << 20) + bytes);
     }
 
     @ParameterizedTest
@@ -302,13 +360,13 @@ class QueueDurabilityTest {
                         new MappingData(root, root.resolve("_catalog"), null, replicator)
                                 .catalog()) {
             var store = new MemoryStore();
-            catalog.syncPurges(store);
+            catalog.sync(store);
             catalog.sweep(Set.of(), 0);
             assertThat(replicator.status(id + QueueId.DEAD_LETTERS).replicaBytes())
                     .containsKey("n1");
 
             var purged = catalog.purge(id);
-            catalog.syncPurges(store);
+            catalog.sync(store);
             catalog.sweep(Set.of(), 0);
             replicator.tick();
 

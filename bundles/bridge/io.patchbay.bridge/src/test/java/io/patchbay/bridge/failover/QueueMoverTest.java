@@ -71,7 +71,7 @@ class QueueMoverTest {
         first.deadLetters.add(List.of(DeadLetter.of("a", new byte[600_000])));
         second.deadLetters.add(List.of(DeadLetter.of("b", new byte[600_000])));
 
-        assertThat(leave(first, "n2")).hasSize(2).allMatch(reason -> reason.endsWith("full"));
+        assertThat(leave(first, "n2")).hasSize(2).allMatch(reason -> reason.contains("full"));
         assertThat(second.deadLetters.dropped()).isZero();
 
         var third = cluster.start("n3");

@@ -60,7 +60,7 @@ class QueueReplicationCompatibilityTest extends ClusterCodecContract {
                 "backlog-query",
                 new BacklogQuery(true, Set.of("n1")).encode(),
                 "backlog",
-                new Backlog(1, Set.of("n1")).encode());
+                new Backlog(1, Set.of("n1"), true).encode());
     }
 
     @Override

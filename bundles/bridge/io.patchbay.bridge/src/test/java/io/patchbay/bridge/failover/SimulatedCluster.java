@@ -8,9 +8,11 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testsupport.InMemoryChannel;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +40,23 @@ final class SimulatedCluster {
     private static final String MAPPING = "orders";
     private static final FormatLookup NO_FORMATS = name -> Optional.empty();
 
+    /** Leaves the reports of damage to the journals. */
+    private static final DataCatalog.Layout NO_DIRECTORIES =
+            new DataCatalog.Layout() {
+                @Override
+                public List<Path> roots() {
+                    return List.of();
+                }
+
+                @Override
+                public Map<DataOwner.Kind, Path> directoriesOf(String id) {
+                    return Map.of();
+                }
+            };
+
     private final Path directory;
+    private final MemoryStore store = new MemoryStore();
+    private final Set<String> names = new HashSet<>();
     private final Iterator<ManualLoop> loops = ManualLoop.group(100).iterator();
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Map<Set<String>, InMemoryChannel> channels = new HashMap<>();
@@ -62,6 +81,7 @@ final class SimulatedCluster {
         private final Node self;
         private final ManualLoop loop = loops.next();
         private final QueueReplicator replicator;
+        private final DataCatalog catalog;
         final DurableOutbox outbox;
         private final QueueReplicator.ReplicationHandle replication;
         private boolean isFull;
@@ -80,6 +100,14 @@ final class SimulatedCluster {
                             failoverTimeout,
                             loop);
             replicator.connect(this);
+            catalog =
+                    new DataCatalog(
+                            replicator.lifecycle(),
+                            nodeDirectory.resolve("catalog"),
+                            NO_DIRECTORIES,
+                            InstantSource.system());
+            catalog.attach(MAPPING, "shop", MAPPING);
+            catalog.sync(store);
             outbox = new DurableOutbox(queue, OWNER, NO_FORMATS);
             replication = replicator.replicate(MAPPING, outbox, this::takeOver);
             deadLetters =
@@ -164,6 +192,14 @@ final class SimulatedCluster {
         }
 
         @Override
+        public Set<String> unreachableNodeNames() {
+            var unreachable = new HashSet<>(names);
+            unreachable.removeAll(removed);
+            reachableNodes().forEach(node -> unreachable.remove(node.name()));
+            return unreachable;
+        }
+
+        @Override
         public boolean isLeaving(String node) {
             return leaving.contains(node);
         }
@@ -198,6 +234,7 @@ final class SimulatedCluster {
     Member start(String name) throws IOException {
         var member = new Member(name);
         members.put(name, member);
+        names.add(name);
         members.keySet().forEach(other -> connect(name, other));
         advance(Duration.ofMillis(20));
         return member;
@@ -210,7 +247,9 @@ final class SimulatedCluster {
     /** Simulates a crash. */
     void kill(String name) {
         // Its loop keeps running, and must not write to the files of its successor.
-        members.remove(name).replicator.close();
+        Member killed = members.remove(name);
+        killed.replicator.close();
+        killed.catalog.close();
         List.copyOf(channels.keySet()).stream()
                 .filter(endpoints -> endpoints.contains(name))
                 .forEach(this::closeChannel);

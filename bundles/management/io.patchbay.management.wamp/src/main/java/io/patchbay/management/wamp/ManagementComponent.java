@@ -94,6 +94,7 @@ public final class ManagementComponent implements ManagementEvents {
                 List.of(
                         bundle.registerService(ManagementCatalog.class, registry, null),
                         bundle.registerService(ClusterProtocol.class, dispatcher.protocol(), null),
+                        bundle.registerService(NodeCalls.class, dispatcher.protocol(), null),
                         bundle.registerService(ManagementEvents.class, this, null));
     }
 

@@ -9,7 +9,6 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.cluster.Cluster;
-import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.support.log.SecurityEventLog;
 import io.patchbay.support.memory.NodeMemory;
@@ -79,7 +78,7 @@ final class ManagementDispatcher {
     }
 
     /** Returns the protocol over which the nodes forward calls. */
-    ClusterProtocol protocol() {
+    NodeCalls protocol() {
         return nodes;
     }
 

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Runs an authorized management call on the nodes that have its subject. Thread-safe. */
-final class NodeCalls implements ClusterProtocol {
+public final class NodeCalls implements ClusterProtocol {
 
     /** The name of this node in a router without the cluster feature. */
     private static final String STANDALONE = "local";

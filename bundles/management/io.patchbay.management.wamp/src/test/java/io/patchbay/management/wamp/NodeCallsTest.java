@@ -4,6 +4,7 @@ import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.NodeAggregator;
 import io.patchbay.api.management.NodeResults;
@@ -18,6 +19,9 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.disk.CopyLifecycle;
+import io.patchbay.support.disk.DataCatalog;
+import io.patchbay.support.disk.DataOwner;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -25,10 +29,15 @@ import io.patchbay.wamp.Payload;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +93,10 @@ class NodeCallsTest {
                 onMaster("deploy", "Deploy").onNode().requires(Action.DEPLOY).answers(call -> ""),
                 onMaster("denied", "Deny").onNode().answers(call -> ""),
                 onMaster("shared", "Share").replicated().answers(call -> ""),
+                onMaster("detached.status", "Use all data", Parameter.required("id", Schema.STRING))
+                        .onEveryNode(NodeAggregator.ROWS)
+                        .returns(Schema.ANY)
+                        .answers(call -> List.of(Map.of("state", "complete"))),
                 onMaster("find", "Find")
                         .onEveryNode(NodeAggregator.FIRST)
                         .returns(Schema.ANY)
@@ -123,6 +136,44 @@ class NodeCallsTest {
                 (WampException)
                         response.handle((result, failure) -> WampException.unwrap(failure)).join();
         return error.error() + " " + error.text();
+    }
+
+    @Test
+    void refusesPurgeOfDetachedDataThatAnotherNodeUses(@TempDir Path root) throws IOException {
+        Path segment =
+                Files.writeString(
+                        Files.createDirectory(root.resolve("log")).resolve("0.log"), "event");
+        var layout =
+                new DataCatalog.Layout() {
+                    @Override
+                    public List<Path> roots() {
+                        return List.of(root);
+                    }
+
+                    @Override
+                    public Map<DataOwner.Kind, Path> directoriesOf(String id) {
+                        return Map.of(DataOwner.Kind.HISTORY, root.resolve(id));
+                    }
+                };
+        var lifecycle = new CopyLifecycle("test", "the data");
+        try (var catalog =
+                new DataCatalog(
+                        lifecycle, root.resolve("catalog"), layout, InstantSource.system())) {
+            catalog.sweep(Set.of(), 0);
+            ManagementProcedure purge =
+                    new DetachedDataProcedures(first.protocol())
+                            .procedures().stream()
+                                    .filter(it -> it.operation().uri().endsWith(".purge"))
+                                    .findAny()
+                                    .orElseThrow();
+            var call =
+                    new ManagementCall(
+                            caller, caller.realm(), Map.of("id", "test.log"), Map.of("node", "n1"));
+
+            assertThat(error(purge.handler().handle(call).toCompletableFuture()))
+                    .contains("the data is in use on n2");
+            assertThat(segment).exists();
+        }
     }
 
     @Test

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -43,20 +44,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides when the directories of a component's journals are deleted. Data that has no owner is
- * <em>detached</em>. It is used again if the owner returns, and is deleted only by a purge or after
- * {@link #GRACE_PERIOD}.
+ * Records which logs or queues a component has, and decides when their directories are deleted. It
+ * drives and saves their {@link CopyLifecycle}. Data that has no owner is <em>detached</em>. It is
+ * used again if the owner returns, and is deleted only by a purge or after {@link #GRACE_PERIOD}.
  *
  * <p>The component gives each owner a <em>key</em>, which is the same on all nodes. The <em>ID</em>
- * of its data is the key, followed by {@code ~} and the number of purges if there were any. That
- * number is replicated, so a node that has missed a purge cannot bring the data back. Directories
- * are named after IDs, so the file of the catalog is not needed to find an owner's data.
+ * of its data is the key, followed by {@code ~} and the number of {@linkplain #purge purges} if
+ * there were any. That number is replicated, so a node that has missed a purge cannot bring the
+ * data back. A {@linkplain #purgeDetached purge of detached data} keeps the ID, so that it cannot
+ * affect a node that uses the data. Directories are named after IDs, so the file of the catalog is
+ * not needed to find an owner's data.
+ *
+ * <p>Restoring a backup rolls the store back. The catalog therefore keeps its replicated records in
+ * its file too, and stores them again if they are missing.
  *
  * <p>Thread-safe. Unless noted otherwise, methods may block on the disk.
  */
 public final class DataCatalog implements AutoCloseable {
     /** Counts only while the node runs, so that neither a clock jump nor downtime shortens it. */
     public static final Duration GRACE_PERIOD = Duration.ofDays(7);
+
+    /** The store map with the ID and the {@linkplain #note note} of all data that a node has. */
+    public static final String CREATIONS = "data.creations";
 
     /** The store map with the latest purge of each key. */
     public static final String PURGES = "data.purges";
@@ -75,16 +84,15 @@ public final class DataCatalog implements AutoCloseable {
     private final Path file;
     private final Layout layout;
     private final InstantSource clock;
+    private final CopyLifecycle lifecycle;
     private final ProblemReporter problems = new ProblemReporter();
     private final Map<String, Entry> entries = new TreeMap<>();
-
-    /** Also kept in the file, because restoring a backup rolls the store back. */
     private final Map<String, Purge> purges = new ConcurrentHashMap<>();
-
     private final Map<CompletableFuture<Void>, String> awaitedDeletions = new ConcurrentHashMap<>();
     private volatile Map<String, Detached> detached = Map.of();
     private volatile @Nullable Store store;
-    private CompletableFuture<?> purgeRepair = CompletableFuture.allOf();
+    private Map<String, String> storedNotes = Map.of();
+    private CompletableFuture<?> repair = CompletableFuture.allOf();
 
     /** Open while detached data is charged to its budget. */
     private @Nullable Disk disk;
@@ -126,10 +134,17 @@ public final class DataCatalog implements AutoCloseable {
             Instant deadline,
             boolean isPurged) {}
 
-    private record Purge(long count, long timeMillis, boolean isOfDetached) {
-        static final Purge NONE = new Purge(0, 0, false);
+    /**
+     * The purges of a key.
+     *
+     * @param count the number in the current ID
+     * @param timeMillis the time of the latest purge of the earlier IDs
+     * @param detachedMillis the time of the latest purge of detached data, or 0
+     */
+    private record Purge(long count, long timeMillis, long detachedMillis) {
+        static final Purge NONE = new Purge(0, 0, 0);
         private static final Pattern FORMAT =
-                Pattern.compile("([0-9]{1,9}) ([0-9]{1,18})( detached)?");
+                Pattern.compile("([0-9]{1,9}) ([0-9]{1,18}) ([0-9]{1,18})");
 
         static Purge parse(String text) {
             Matcher fields = FORMAT.matcher(text);
@@ -137,21 +152,19 @@ public final class DataCatalog implements AutoCloseable {
                     ? new Purge(
                             Long.parseLong(fields.group(1)),
                             Long.parseLong(fields.group(2)),
-                            fields.group(3) != null)
+                            Long.parseLong(fields.group(3)))
                     : NONE;
         }
 
         String format() {
-            return count + " " + timeMillis + (isOfDetached ? " detached" : "");
+            return count + " " + timeMillis + " " + detachedMillis;
         }
 
         Purge merge(Purge other) {
-            Purge latest =
-                    other.timeMillis > timeMillis
-                                    || (other.timeMillis == timeMillis && isOfDetached)
-                            ? other
-                            : this;
-            return new Purge(Math.max(count, other.count), latest.timeMillis, latest.isOfDetached);
+            return new Purge(
+                    Math.max(count, other.count),
+                    Math.max(timeMillis, other.timeMillis),
+                    Math.max(detachedMillis, other.detachedMillis));
         }
     }
 
@@ -161,11 +174,11 @@ public final class DataCatalog implements AutoCloseable {
 
         String realm = "";
         String owner;
-        boolean isDetached;
+        String note = "";
         long detachedMillis;
 
-        /** Whether the owner has returned, and has not left again before a purge. */
-        boolean hasReturned;
+        /** The latest purge of detached data that this node has learned of while using the data. */
+        long ignoredPurgeMillis;
 
         /** The size while detached, or -1 until it is measured. */
         long bytes = -1;
@@ -181,17 +194,18 @@ public final class DataCatalog implements AutoCloseable {
     /**
      * Loads the catalog, adds the directories that it lacks, and reports those that have vanished.
      *
-     * @param scope the name of the component, without a dot
+     * @param lifecycle a new one, which is closed with the catalog
      * @param file should be outside the directories, so that it does not vanish with them
      */
-    public DataCatalog(String scope, Path file, Layout layout, InstantSource clock) {
-        this.scope = scope;
+    public DataCatalog(CopyLifecycle lifecycle, Path file, Layout layout, InstantSource clock) {
+        this.scope = lifecycle.scope();
+        this.lifecycle = lifecycle;
         this.file = file;
         this.layout = layout;
         this.clock = clock;
         load();
         layout.roots().forEach(this::discover);
-        entries.forEach(this::checkDirectories);
+        entries.forEach(this::checkClosedDirectories);
         OPEN.add(this);
     }
 
@@ -199,11 +213,11 @@ public final class DataCatalog implements AutoCloseable {
         for (String id : Objects.requireNonNullElse(root.toFile().list(), new String[0])) {
             if (ID.matcher(id).matches()
                     && layout.directoriesOf(id).values().stream().anyMatch(Files::isDirectory)) {
-                entries.computeIfAbsent(id, Entry::new);
-                learn(
-                        keyOf(id),
-                        new Purge(
-                                purgeCountOf(id), 0, false)); // without a time, it deletes nothing
+                if (entries.putIfAbsent(id, new Entry(id)) == null) {
+                    lifecycle.restore(id, false, false);
+                }
+                // Without a time, the purge deletes nothing.
+                learn(keyOf(id), new Purge(purgeCountOf(id), 0, 0));
             }
         }
     }
@@ -225,10 +239,11 @@ public final class DataCatalog implements AutoCloseable {
 
     /** Returns the IDs of the detached data, or of all other data. */
     public synchronized List<String> ids(boolean areDetached) {
-        return entries.entrySet().stream()
-                .filter(entry -> entry.getValue().isDetached == areDetached)
-                .map(Map.Entry::getKey)
-                .toList();
+        return entries.keySet().stream().filter(id -> isDetached(id) == areDetached).toList();
+    }
+
+    private boolean isDetached(String id) {
+        return lifecycle.is(id, CopyState.DETACHED);
     }
 
     /**
@@ -237,68 +252,126 @@ public final class DataCatalog implements AutoCloseable {
      * @return whether the data was detached
      */
     public synchronized boolean attach(String id, String realm, String owner) {
+        boolean wasDetached = isDetached(id);
+        if (wasDetached) {
+            prepareReturn(id, Objects.requireNonNull(entries.get(id)));
+        }
         Entry entry = entries.computeIfAbsent(id, Entry::new);
-        boolean wasDetached = entry.isDetached;
         entry.realm = realm;
         entry.owner = owner;
-        entry.isDetached = false;
-        entry.hasReturned |= wasDetached;
         entry.detachedMillis = 0;
         entry.bytes = -1;
         isChanged = true;
         checkDirectories(id, entry);
+        lifecycle.onAttached(id, owner + " in realm " + realm);
         if (wasDetached) {
             LOG.info("Attached {} again", describe(id, entry));
             publish();
+            save(); // or a restart would let a later purge find the data detached
         }
         return wasDetached;
     }
 
+    /** Applies a purge that has arrived together with the owner, as on a node that was stopped. */
+    private void prepareReturn(String id, Entry entry) {
+        checkClosedDirectories(id, entry);
+        try {
+            if (hasNewPurge(id, entry)) {
+                findReasonToDelete(id, entry, true)
+                        .ifPresent(reason -> deleteAll(Map.of(id, reason)));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            onFailure(id, entry, e);
+        }
+    }
+
     /** Records that data has lost its owner, even if it returns before the next {@link #sweep}. */
     public synchronized void detach(String id) {
-        Entry entry = entries.get(id);
-        if (entry != null && !entry.isDetached) {
-            entry.isDetached = true;
-            entry.hasReturned &= isPurged(id);
+        if (entries.containsKey(id) && !isDetached(id)) {
+            lifecycle.onDetached(id);
             isChanged = true;
         }
     }
 
     /**
-     * Reads the purges of all nodes, and stores those again that the store has lost. Afterwards,
-     * owners must move to their {@link #currentId}.
+     * Returns the greatest text that any node has noted for attached data. Requires an earlier
+     * {@link #sync}.
+     *
+     * @param text is replicated with the creation of the data if it sorts after the previous one
      */
-    public synchronized void syncPurges(Store current) {
-        store = current;
-        var stored = new HashMap<String, Purge>();
-        current.map(PURGES)
-                .forEach(
-                        qualify(""),
-                        (key, value) ->
-                                stored.put(
-                                        key.substring(scope.length() + 1),
-                                        Purge.parse(new String(value, StandardCharsets.UTF_8))));
-        stored.forEach(this::learn);
-        List<Change> lost =
-                purges.entrySet().stream()
-                        .filter(purge -> !purge.getValue().equals(stored.get(purge.getKey())))
-                        .map(purge -> toChange(purge.getKey(), purge.getValue()))
-                        .toList();
-        if (!lost.isEmpty() && purgeRepair.isDone()) {
-            // After a failure, the next call finds them again.
-            purgeRepair = current.commit(lost, WriteOrigin.GENERATED).toCompletableFuture();
+    public synchronized String note(String id, String text) {
+        Entry entry = Objects.requireNonNull(entries.get(id));
+        raiseNote(entry, text);
+        raiseNote(entry, storedNotes.getOrDefault(id, ""));
+        return entry.note;
+    }
+
+    private void raiseNote(Entry entry, String text) {
+        if (text.compareTo(entry.note) > 0) {
+            entry.note = text;
+            isChanged = true;
         }
     }
 
+    /**
+     * Reads the creations and purges of all nodes, and stores those of this node that the store
+     * lacks. Afterwards, owners must move to their {@link #currentId}.
+     */
+    public synchronized void sync(Store current) {
+        String clusterId = current.clusterId();
+        Map<String, String> created = read(current, CREATIONS);
+        Map<String, String> purged = read(current, PURGES);
+        if (current.isDiscarded()) {
+            return; // it has the ID of the cluster that the node is joining, but not its records
+        }
+        store = current;
+        storedNotes = created;
+        purged.forEach((key, text) -> learn(key, Purge.parse(text)));
+        if (lifecycle.onCreations(clusterId, created.keySet())) {
+            entries.forEach(this::ignoreEarlierPurges);
+            save(); // first, or this node would inherit its own creations after a crash
+        }
+        var missing = new ArrayList<Change>();
+        purges.forEach(
+                (key, purge) -> {
+                    if (!purge.format().equals(purged.get(key))) {
+                        missing.add(toChange(PURGES, key, purge.format()));
+                    }
+                });
+        entries.forEach(
+                (id, entry) -> {
+                    raiseNote(entry, created.getOrDefault(id, ""));
+                    if (!entry.note.equals(created.get(id)) && !isPurged(id)) {
+                        missing.add(toChange(CREATIONS, id, entry.note));
+                    }
+                });
+        if (!missing.isEmpty() && repair.isDone()) {
+            // After a failure, the next call finds them again.
+            repair = current.commit(missing, WriteOrigin.GENERATED).toCompletableFuture();
+        }
+    }
+
+    private Map<String, String> read(Store current, String map) {
+        var records = new HashMap<String, String>();
+        current.map(map)
+                .forEach(
+                        qualify(""),
+                        (key, value) ->
+                                records.put(
+                                        key.substring(scope.length() + 1),
+                                        new String(value, StandardCharsets.UTF_8)));
+        return records;
+    }
+
     private void learn(String key, Purge purge) {
-        if (purge.count > 0) {
+        if (!purge.equals(Purge.NONE)) {
             Purge previous = purges.get(key);
             isChanged |= !purges.merge(key, purge, Purge::merge).equals(previous);
         }
     }
 
-    private Change toChange(String key, Purge purge) {
-        return Change.put(PURGES, qualify(key), purge.format().getBytes(StandardCharsets.UTF_8));
+    private Change toChange(String map, String key, String value) {
+        return Change.put(map, qualify(key), value.getBytes(StandardCharsets.UTF_8));
     }
 
     private String qualify(String id) {
@@ -306,26 +379,28 @@ public final class DataCatalog implements AutoCloseable {
     }
 
     /**
-     * Deletes data on all nodes. Requires an earlier {@link #syncPurges}. Does not block.
+     * Deletes data on all nodes, even if it is in use. Requires an earlier {@link #sync}. Does not
+     * block.
      *
      * @return a future that completes when the purge is stored and this node has deleted its files
      */
     public CompletableFuture<Void> purge(String id) {
-        return purge(id, false);
+        return purge(id, new Purge(purgeCountOf(id) + 1, clock.millis(), 0));
     }
 
-    private CompletableFuture<Void> purge(String id, boolean isOfDetached) {
+    private CompletableFuture<Void> purge(String id, Purge purge) {
         String key = keyOf(id);
-        Purge purge =
-                purges.getOrDefault(key, Purge.NONE)
-                        .merge(new Purge(purgeCountOf(id) + 1, clock.millis(), isOfDetached));
         var deleted = new CompletableFuture<Void>();
         awaitedDeletions.put(deleted, id);
         return Objects.requireNonNull(store)
-                .commit(List.of(toChange(key, purge)))
+                .commit(List.of(toChange(PURGES, key, purgeOf(id).merge(purge).format())))
                 .toCompletableFuture()
                 .thenCompose(stored -> deleted.orTimeout(PURGE_TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .whenComplete((done, failure) -> awaitedDeletions.remove(deleted));
+    }
+
+    private Purge purgeOf(String id) {
+        return purges.getOrDefault(keyOf(id), Purge.NONE);
     }
 
     /** Describes the data that is not open, and can therefore not be moved to another node. */
@@ -333,15 +408,15 @@ public final class DataCatalog implements AutoCloseable {
         var descriptions = new ArrayList<String>();
         entries.forEach(
                 (id, entry) -> {
-                    if (!open.contains(id)) {
-                        descriptions.add(
-                                describe(id, entry)
-                                        + (entry.isDetached
-                                                ? " is detached; restore its owner, or run 'patchbay detached purge "
-                                                        + qualify(id)
-                                                        + "'"
-                                                : " is not open"));
+                    if (open.contains(id)) {
+                        return;
                     }
+                    descriptions.add(
+                            isDetached(id) && entry.bytes >= 0
+                                    ? "%s is detached; restore its owner on this node, or give up its %d bytes with 'patchbay detached purge %s'"
+                                            .formatted(
+                                                    describe(id, entry), entry.bytes, qualify(id))
+                                    : describe(id, entry) + " is not open");
                 });
         return descriptions;
     }
@@ -350,7 +425,7 @@ public final class DataCatalog implements AutoCloseable {
     public static boolean mayListData(Path file) {
         try {
             return !Files.notExists(file)
-                    && readLines(file).stream().anyMatch(json -> !json.has("purge"));
+                    && readLines(file).stream().anyMatch(json -> json.has("id"));
         } catch (IOException | InvalidJsonException | RuntimeException e) {
             return true;
         }
@@ -365,23 +440,42 @@ public final class DataCatalog implements AutoCloseable {
     }
 
     /**
-     * Like {@link #purge}, for a {@link Detached#id}. Returns empty if no such data is detached.
-     * Another node on which the owner has returned keeps its files until a second purge.
+     * Returns the state of this node's copy for a {@link Detached#id}, or empty if it has none.
+     * Does not block.
+     */
+    public static Optional<CopyState> stateOf(String id) {
+        return OPEN.stream()
+                .filter(catalog -> id.startsWith(catalog.qualify("")))
+                .flatMap(catalog -> catalog.lifecycle.stateOf(catalog.unqualify(id)).stream())
+                .findAny();
+    }
+
+    private String unqualify(String id) {
+        return id.substring(scope.length() + 1);
+    }
+
+    /**
+     * Deletes data on all nodes on which it is detached when they learn of the purge. Does not
+     * block.
+     *
+     * @param id a {@link Detached#id}
+     * @return as for {@link #purge}, or empty if no such data is detached on this node
      */
     public static Optional<CompletableFuture<Void>> purgeDetached(String id) {
         return OPEN.stream()
                 .filter(catalog -> catalog.detached.containsKey(id))
                 .findAny()
-                .map(
-                        catalog -> {
-                            String dataId = id.substring(catalog.scope.length() + 1);
-                            return catalog.purge(dataId, !catalog.isPurged(dataId));
-                        });
+                .map(catalog -> catalog.purgeUnused(catalog.unqualify(id)));
+    }
+
+    private CompletableFuture<Void> purgeUnused(String id) {
+        long time = Math.max(clock.millis(), purgeOf(id).detachedMillis + 1);
+        return isPurged(id) ? purge(id) : purge(id, new Purge(0, 0, time));
     }
 
     /**
      * Detaches unused data, and deletes what is purged, expired or empty. Must be called about once
-     * per second after {@link #syncPurges}, but only while all owners are known.
+     * per second after {@link #sync}, but only while all owners are known.
      *
      * @param used the IDs that have an owner
      * @param nanoTime the reading of a monotonic clock
@@ -397,8 +491,10 @@ public final class DataCatalog implements AutoCloseable {
                     if (inspects || entry.kinds.size() < layout.directoriesOf(id).size()) {
                         checkDirectories(id, entry);
                     }
-                    if (!used.contains(id)) {
-                        entry.detachedMillis += entry.isDetached ? elapsedMillis : 0;
+                    if (used.contains(id)) {
+                        ignoreEarlierPurges(id, entry);
+                    } else {
+                        entry.detachedMillis += isDetached(id) ? elapsedMillis : 0;
                         detach(id);
                         try {
                             findReasonToDelete(id, entry, inspects)
@@ -409,6 +505,7 @@ public final class DataCatalog implements AutoCloseable {
                     }
                 });
         deleteAll(due);
+        lifecycle.onOwnersKnown();
         publish();
         unsavedMillis += detached.isEmpty() ? 0 : elapsedMillis;
         isChanged |= unsavedMillis >= SAVE_INTERVAL_MILLIS;
@@ -428,23 +525,55 @@ public final class DataCatalog implements AutoCloseable {
                                 isChanged |= Files.isDirectory(directory) && entry.kinds.add(kind));
     }
 
-    private void checkDirectories(String id, Entry entry) {
+    /** An open journal that loses its files records a hole, but a closed one would start empty. */
+    private void checkClosedDirectories(String id, Entry entry) {
+        if (checkDirectories(id, entry)) {
+            lifecycle.onLost(id);
+        }
+    }
+
+    /** Reports the directories that have vanished, and returns whether there are any. */
+    private boolean checkDirectories(String id, Entry entry) {
         addDirectories(id, entry);
-        layout.directoriesOf(id)
-                .forEach(
-                        (kind, directory) -> {
-                            if (Files.notExists(directory) && entry.kinds.remove(kind)) {
-                                isChanged = true;
-                                // The leader of a queue decides whether its copy exists.
-                                if (kind != DataOwner.Kind.QUEUE_COPY) {
-                                    DamageReports.report(
-                                            new DataOwner(kind, entry.realm, entry.owner),
-                                            directory,
-                                            0,
-                                            "its directory has vanished");
-                                }
-                            }
-                        });
+        boolean hasVanished = false;
+        for (Map.Entry<DataOwner.Kind, Path> directory : layout.directoriesOf(id).entrySet()) {
+            DataOwner.Kind kind = directory.getKey();
+            if (Files.notExists(directory.getValue()) && entry.kinds.remove(kind)) {
+                isChanged = true;
+                // The leader of a queue decides whether its copy exists.
+                if (kind != DataOwner.Kind.QUEUE_COPY) {
+                    hasVanished = true;
+                    DamageReports.report(
+                            new DataOwner(kind, entry.realm, entry.owner),
+                            directory.getValue(),
+                            0,
+                            "its directory has vanished");
+                }
+            }
+        }
+        return hasVanished;
+    }
+
+    private void ignoreEarlierPurges(String id, Entry entry) {
+        if (hasNewPurge(id, entry)) {
+            entry.ignoredPurgeMillis = purgeOf(id).detachedMillis;
+            isChanged = true;
+        }
+    }
+
+    private boolean hasNewPurge(String id, Entry entry) {
+        return purgeOf(id).detachedMillis > entry.ignoredPurgeMillis;
+    }
+
+    /** A node that was cut off may have acknowledged events that the operator did not mean. */
+    private boolean isCoveredByPurge(String id, Entry entry) {
+        if (!isPurged(id) && !hasNewPurge(id, entry)) {
+            return false;
+        }
+        long time = isPurged(id) ? purgeOf(id).timeMillis : purgeOf(id).detachedMillis;
+        return entry.writtenMillis <= time
+                || Math.abs(clock.millis() - time) < PURGE_DELAY_MILLIS
+                || awaitedDeletions.containsValue(id);
     }
 
     private Optional<String> findReasonToDelete(String id, Entry entry, boolean inspects)
@@ -455,16 +584,7 @@ public final class DataCatalog implements AutoCloseable {
                 || (inspects && entry.kinds.contains(DataOwner.Kind.QUEUE_COPY))) {
             measure(id, entry);
         }
-        Purge purge = purges.getOrDefault(keyOf(id), Purge.NONE);
-        // A node that was cut off may have acknowledged events that the operator did not mean.
-        boolean isSpared = purge.isOfDetached && entry.hasReturned;
-        boolean isCovered =
-                (!isSpared
-                                && (entry.writtenMillis <= purge.timeMillis
-                                        || Math.abs(clock.millis() - purge.timeMillis)
-                                                < PURGE_DELAY_MILLIS))
-                        || awaitedDeletions.containsValue(id);
-        if (isPurged(id) && isCovered) {
+        if (isCoveredByPurge(id, entry)) {
             return Optional.of("it was purged");
         }
         if (entry.detachedMillis >= GRACE_PERIOD.toMillis()) {
@@ -476,7 +596,7 @@ public final class DataCatalog implements AutoCloseable {
     }
 
     private boolean isPurged(String id) {
-        return purgeCountOf(id) < purges.getOrDefault(keyOf(id), Purge.NONE).count;
+        return purgeCountOf(id) < purgeOf(id).count;
     }
 
     private void measure(String id, Entry entry) throws IOException {
@@ -515,8 +635,7 @@ public final class DataCatalog implements AutoCloseable {
                         for (DataOwner.Kind kind : layout.directoriesOf(id).keySet()) {
                             delete(id, kind);
                         }
-                        entries.remove(id);
-                        isChanged = true;
+                        forget(id);
                         LOG.info(
                                 "Deleted {} with {} bytes, because {}",
                                 describe(id, entry),
@@ -526,6 +645,18 @@ public final class DataCatalog implements AutoCloseable {
                         onFailure(id, entry, e);
                     }
                 });
+    }
+
+    /** Withdraws the creation of deleted data. A node that still has the data stores it again. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a record that remains only makes new nodes ask
+    private void forget(String id) {
+        Store current = store;
+        if (current != null && (lifecycle.isFirstCopyComplete(id) || isPurged(id))) {
+            current.commit(List.of(Change.remove(CREATIONS, qualify(id))), WriteOrigin.CLEANUP);
+        }
+        entries.remove(id);
+        lifecycle.onDeleted(id);
+        isChanged = true;
     }
 
     /** Deletes a closed journal of which the owner has consumed all records. */
@@ -571,7 +702,7 @@ public final class DataCatalog implements AutoCloseable {
         var listed = new HashMap<String, Detached>();
         entries.forEach(
                 (id, entry) -> {
-                    if (entry.isDetached && (entry.bytes >= 0 || entry.hasFailed)) {
+                    if (isDetached(id) && (entry.bytes >= 0 || entry.hasFailed)) {
                         var data =
                                 new Detached(
                                         qualify(id),
@@ -582,7 +713,7 @@ public final class DataCatalog implements AutoCloseable {
                                         clock.instant()
                                                 .plus(GRACE_PERIOD)
                                                 .minusMillis(entry.detachedMillis),
-                                        isPurged(id));
+                                        isPurged(id) || hasNewPurge(id, entry));
                         listed.put(data.id, data);
                         if (!detached.containsKey(data.id)) {
                             LOG.warn(
@@ -676,12 +807,23 @@ public final class DataCatalog implements AutoCloseable {
             purges.put(json.getString("key"), Purge.parse(json.getString("purge")));
             return;
         }
+        if (json.has("inherited")) {
+            lifecycle.restore(
+                    new CopyLifecycle.Inheritance(
+                            json.get("cluster").asString(""),
+                            new HashSet<>(json.getStringList("inherited"))));
+            return;
+        }
         var entry = new Entry(json.getString("owner"));
         entry.realm = json.get("realm").asString("");
-        entry.isDetached = json.get("is_detached").asBoolean(false);
-        entry.hasReturned = json.get("has_returned").asBoolean(false);
+        entry.note = json.get("note").asString("");
+        entry.ignoredPurgeMillis = json.get("ignored_purge_ms").asLong();
         entry.detachedMillis = json.get("detached_ms").asLong();
         json.getStringList("kinds").forEach(kind -> entry.kinds.add(DataOwner.Kind.valueOf(kind)));
+        lifecycle.restore(
+                json.getString("id"),
+                json.get("is_complete").asBoolean(false),
+                json.get("is_detached").asBoolean(false));
         entries.put(json.getString("id"), entry);
     }
 
@@ -689,30 +831,25 @@ public final class DataCatalog implements AutoCloseable {
         return HexFormat.of().formatHex(Hashes.sha256(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private void save() {
+    /** Writes the file if a fact has changed. Every {@link #sweep} does so too. */
+    public synchronized void save() {
+        isChanged |= lifecycle.takeUnsavedFacts();
         if (!isChanged) {
             return;
         }
-        var lines = new ArrayList<Map<String, Object>>();
+        var lines = new ArrayList<Map<String, ?>>();
         purges.forEach((key, purge) -> lines.add(Map.of("key", key, "purge", purge.format())));
-        entries.forEach(
-                (id, entry) ->
-                        lines.add(
+        lifecycle
+                .inheritance()
+                .map(
+                        it ->
                                 Map.of(
-                                        "id",
-                                        id,
-                                        "realm",
-                                        entry.realm,
-                                        "owner",
-                                        entry.owner,
-                                        "is_detached",
-                                        entry.isDetached,
-                                        "has_returned",
-                                        entry.hasReturned,
-                                        "detached_ms",
-                                        entry.detachedMillis,
-                                        "kinds",
-                                        entry.kinds.stream().map(Enum::name).toList())));
+                                        "cluster",
+                                        it.clusterId(),
+                                        "inherited",
+                                        List.copyOf(it.inherited())))
+                .ifPresent(lines::add);
+        entries.forEach((id, entry) -> lines.add(toJson(id, entry)));
         String text =
                 lines.stream()
                         .map(line -> new String(Json.write(line), StandardCharsets.UTF_8))
@@ -732,12 +869,26 @@ public final class DataCatalog implements AutoCloseable {
         }
     }
 
+    private Map<String, Object> toJson(String id, Entry entry) {
+        return Map.of(
+                "id", id,
+                "realm", entry.realm,
+                "owner", entry.owner,
+                "note", entry.note,
+                "is_complete", lifecycle.isFirstCopyComplete(id),
+                "is_detached", isDetached(id),
+                "ignored_purge_ms", entry.ignoredPurgeMillis,
+                "detached_ms", entry.detachedMillis,
+                "kinds", entry.kinds.stream().map(Enum::name).toList());
+    }
+
     /** Saves the catalog, and stops listing its data. Detaches nothing. */
     @Override
     public synchronized void close() {
         OPEN.remove(this);
         setDetached(Map.of());
         problems.close();
+        lifecycle.close();
         entries.forEach(
                 this::addDirectories); // a report of vanished ones would end with the process
         isChanged |= unsavedMillis > 0;

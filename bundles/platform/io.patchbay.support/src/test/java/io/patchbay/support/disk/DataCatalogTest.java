@@ -29,6 +29,7 @@ class DataCatalogTest {
     private DataOwner.Kind kind = DataOwner.Kind.QUEUE;
     private Instant now = Instant.now().plus(Duration.ofHours(1));
     private long nanos;
+    private CopyLifecycle lifecycle;
     private DataCatalog catalog;
 
     private void restart() {
@@ -47,7 +48,8 @@ class DataCatalogTest {
                         return Map.of(kind, root.resolve(id));
                     }
                 };
-        catalog = new DataCatalog("test", root.resolve("catalog"), layout, () -> now);
+        lifecycle = new CopyLifecycle("test", "the data");
+        catalog = new DataCatalog(lifecycle, root.resolve("catalog"), layout, () -> now);
     }
 
     @AfterEach
@@ -57,6 +59,7 @@ class DataCatalogTest {
 
     private Path fill() throws IOException {
         restart();
+        catalog.sync(store);
         catalog.attach("orders", "shop", "mapping");
         Path segment =
                 Files.writeString(
@@ -67,7 +70,7 @@ class DataCatalogTest {
 
     private void sweepAfterDays(int days) {
         nanos += Duration.ofDays(days).toNanos();
-        catalog.syncPurges(store);
+        catalog.sync(store);
         catalog.sweep(Set.of(), nanos);
     }
 
@@ -117,7 +120,7 @@ class DataCatalogTest {
     void purgeOutlastsRollbackOfStore() throws IOException {
         Path segment = fill();
         sweepAfterDays(0);
-        CompletableFuture<Void> purged = DataCatalog.purgeDetached("test.orders").orElseThrow();
+        CompletableFuture<Void> purged = catalog.purge("orders");
         assertThat(purged).isNotDone();
         sweepAfterDays(0);
         assertThat(purged).isCompleted();
@@ -141,7 +144,7 @@ class DataCatalogTest {
                         Change.put(
                                 DataCatalog.PURGES,
                                 "test.orders",
-                                ("1 " + time).getBytes(StandardCharsets.UTF_8))));
+                                ("1 " + time + " 0").getBytes(StandardCharsets.UTF_8))));
 
         sweepAfterDays(0);
         assertThat(Files.exists(segment)).isEqualTo(hasChanged);
@@ -198,22 +201,72 @@ class DataCatalogTest {
                 .sum();
     }
 
+    /** Stores a purge of detached data, as another node does. */
+    private void purgeElsewhere() {
+        now = now.plusSeconds(10);
+        byte[] purge = ("0 0 " + now.toEpochMilli()).getBytes(StandardCharsets.UTF_8);
+        store.commit(List.of(Change.put(DataCatalog.PURGES, "test.orders", purge)));
+    }
+
     @Test
-    void purgeOfDetachedDataSparesNodeOnWhichOwnerHasReturned() throws IOException {
+    void purgeOfDetachedDataSparesNodeThatUsesIt() throws IOException {
         Path segment = fill();
-        sweepAfterDays(0);
-        DataCatalog.purgeDetached("test.orders").orElseThrow();
-        restart(); // stands for another node, which has not seen the purge
-        catalog.attach("orders", "shop", "mapping");
+        purgeElsewhere();
+        catalog.sync(store);
+        catalog.sweep(Set.of("orders"), nanos);
+        assertThat(catalog.currentId("orders")).isEqualTo("orders");
 
-        sweepAfterDays(0);
         restart();
         sweepAfterDays(0);
-        assertThat(segment).exists();
+        assertThat(segment).as("detached only after the purge").exists();
 
-        DataCatalog.purgeDetached("test.orders").orElseThrow();
-        restart();
+        purgeElsewhere();
         sweepAfterDays(0);
         assertThat(segment).doesNotExist();
+    }
+
+    @Test
+    void purgeOfDetachedDataPrecedesOwnerThatReturnedDuringStop() throws IOException {
+        Path segment = fill();
+        sweepAfterDays(0);
+        restart();
+        purgeElsewhere();
+
+        catalog.sync(store);
+        catalog.attach("orders", "shop", "mapping");
+
+        assertThat(segment).doesNotExist();
+    }
+
+    @Test
+    void recordsCreationWhileItHasData() throws IOException {
+        fill();
+        catalog.note("orders", "b");
+        store = new MemoryStore();
+        restart();
+        sweepAfterDays(0);
+        assertThat(store.map(DataCatalog.CREATIONS).get("test.orders")).contains(new byte[] {'b'});
+        assertThat(catalog.note("orders", "a")).isEqualTo("b");
+
+        sweepAfterDays(7);
+        sweepAfterDays(0);
+
+        assertThat(store.map(DataCatalog.CREATIONS).size()).isZero();
+    }
+
+    @Test
+    void copiesInheritedDataWhoseOwnerReturnsAfterRestart() {
+        store.commit(List.of(Change.put(DataCatalog.CREATIONS, "test.orders", new byte[0])));
+        restart();
+        sweepAfterDays(0);
+        store.commit(List.of(Change.put(DataCatalog.CREATIONS, "test.later", new byte[0])));
+        restart();
+        sweepAfterDays(0);
+
+        catalog.attach("orders", "shop", "mapping");
+        catalog.attach("later", "shop", "other");
+
+        assertThat(lifecycle.stateOf("orders")).contains(CopyState.COPYING);
+        assertThat(lifecycle.stateOf("later")).contains(CopyState.COMPLETE);
     }
 }

@@ -1,0 +1,91 @@
+package io.patchbay.bridge.failover;
+
+import io.patchbay.bridge.failover.QueueReplicationMessage.Backlog;
+import io.patchbay.support.disk.MemberCopy;
+import io.patchbay.support.disk.MemberCopy.Status;
+import io.patchbay.support.health.CatchUpGate;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Collects how much of each node's queues and dead letters lacks a second copy, while this node
+ * waits to become ready. No node has all queues, so this node has "caught up" with another one when
+ * nothing there lacks that copy. Peers answer whether or not they are ready, so nodes that start
+ * together do not wait for each other. Thread-safe.
+ */
+final class Backlogs {
+    /** A node without the bridge never opens a channel. */
+    private static final Duration CHANNEL_TIMEOUT = Duration.ofSeconds(10);
+
+    private final QueuePeers peers;
+    private final Map<String, Backlog> byNode = new HashMap<>();
+    private long leastBytes = Long.MAX_VALUE;
+    private @Nullable Long progressNanos;
+
+    Backlogs(QueuePeers peers) {
+        this.peers = peers;
+    }
+
+    synchronized void put(String node, Backlog backlog) {
+        byNode.put(node, backlog);
+    }
+
+    /** Forgets the answers, which say nothing about a later wait. */
+    synchronized void clear() {
+        byNode.clear();
+        leastBytes = Long.MAX_VALUE;
+        progressNanos = null;
+    }
+
+    /** Returns the state of each member. This node is one, unless it reaches no other. */
+    synchronized List<MemberCopy> memberCopies(long now) {
+        Set<String> alive = peers.reachableNames();
+        byNode.keySet().retainAll(alive);
+        if (alive.size() <= 1) {
+            byNode.clear();
+            alive.clear();
+        }
+        byNode.values().forEach(backlog -> alive.addAll(backlog.nodes()));
+        Duration idle = timeWithoutProgress(now);
+        var members = new TreeSet<>(alive);
+        members.addAll(peers.unreachableNames());
+        return members.stream()
+                .map(
+                        node ->
+                                alive.contains(node)
+                                        ? copyOf(node, idle)
+                                        : new MemberCopy(node, Status.UNREACHABLE))
+                .toList();
+    }
+
+    private Duration timeWithoutProgress(long now) {
+        long bytes = byNode.values().stream().mapToLong(Backlog::bytes).sum();
+        if (progressNanos == null || (bytes > 0 && bytes < leastBytes)) {
+            progressNanos = now;
+            leastBytes = bytes > 0 ? bytes : leastBytes;
+        }
+        return Duration.ofNanos(now - progressNanos);
+    }
+
+    private MemberCopy copyOf(String node, Duration idle) {
+        boolean isStalled = idle.compareTo(CatchUpGate.TIMEOUT) > 0;
+        Backlog backlog = byNode.get(node);
+        if (backlog != null && backlog.bytes() > 0) {
+            return new MemberCopy(node, isStalled ? Status.STALLED : Status.AHEAD, backlog.bytes());
+        }
+        if (backlog != null) {
+            return new MemberCopy(node, backlog.isSource() ? Status.COMPLETE : Status.INCOMPLETE);
+        }
+        if (peers.find(node).isEmpty() && idle.compareTo(CHANNEL_TIMEOUT) > 0) {
+            return new MemberCopy(node, Status.INCOMPLETE);
+        }
+        return new MemberCopy(node, isStalled ? Status.UNAVAILABLE : Status.PENDING);
+    }
+}
