@@ -172,8 +172,8 @@ final class FaultCheck {
             assertState("failing");
         } else if (cell.outcome() == Outcome.WAIT || !waiting.isEmpty()) {
             assertState("degraded");
-        } else if (cell.fault() == Fault.REFUSED || cell.fault() == Fault.ABSENT) {
-            // A missing or forbidden topic is reported for a while after its last dead letter.
+        } else if (cell.fault() == Fault.REFUSED || cell.scope() != Scope.RECORD) {
+            // A refusal or a run of dead letters is reported for a while after the last one.
             assertState("running", "degraded");
         } else {
             assertState("running");

@@ -426,6 +426,9 @@ public final class DeliveryWindow<T> {
 
     private void deadLetter(Delivery<T> delivery) {
         FailureModel.History history = delivery.history;
+        if (!history.isSuspect()) {
+            stalls.onUnprovenDeadLetter(describe(delivery));
+        }
         finish(delivery);
         owner.onDeadLetter(
                 delivery.record,
@@ -653,8 +656,7 @@ public final class DeliveryWindow<T> {
             stuck.remove(queue);
             stuckRecords -= queue.size();
         }
-        Stall current = stall;
-        if (current != null && !current.isPartial() && stuck.isEmpty()) {
+        if (stall != null && stuck.isEmpty()) {
             updateStall(clock.getAsLong());
         }
     }

@@ -103,6 +103,10 @@ final class FailureModel {
             return failures;
         }
 
+        boolean isSuspect() {
+            return isSuspect;
+        }
+
         /** Returns whether the record may have caused its last failure. */
         boolean mayBeAtFault() {
             return kind != null && kind != Kind.UNAVAILABLE && kind != Kind.THROTTLED;

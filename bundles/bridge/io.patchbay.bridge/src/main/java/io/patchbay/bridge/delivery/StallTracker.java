@@ -14,6 +14,9 @@ final class StallTracker {
     /** How long a topic is reported after its last record has become a dead letter. */
     private static final long FAULT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** Fewer dead letters in a row are isolated bad records. */
+    private static final int DEAD_LETTER_THRESHOLD = 3;
+
     private static final int MAX_TOPICS = 16;
 
     /** The dead letters of a topic since its last success. */
@@ -26,12 +29,15 @@ final class StallTracker {
     private boolean hasSucceeded;
     private int discardedInRow;
     private String discardCause = "";
+    private long deadLettersInRow;
+    private String deadLetterCause = "";
 
     void onSuccess(String topic) {
         hasSucceeded = true;
         failingSinceNanos = null;
         discardedInRow = 0;
         discardCause = "";
+        deadLettersInRow = 0;
         faults.remove(topic);
     }
 
@@ -46,6 +52,12 @@ final class StallTracker {
         if (++discardedInRow > FailureModel.MAX_REJECTIONS || isLost) {
             discardCause = cause;
         }
+    }
+
+    /** Records a dead letter for which no success shows that the destination works. */
+    void onUnprovenDeadLetter(String cause) {
+        deadLettersInRow++;
+        deadLetterCause = cause;
     }
 
     void onFaulty(String topic, String cause, boolean isRefused, long now) {
@@ -80,9 +92,12 @@ final class StallTracker {
         if (!discardCause.isEmpty()) {
             return new Stall(discardCause, false);
         }
+        if (deadLettersInRow >= DEAD_LETTER_THRESHOLD) {
+            return new Stall(deadLetterCause + "; the latest records are all dead letters", true);
+        }
         return faults.values().stream()
                 .filter(fault -> now - fault.nanos < FAULT_NANOS)
-                .filter(fault -> fault.isRefused || fault.count > FailureModel.MAX_REJECTIONS)
+                .filter(fault -> fault.isRefused || fault.count >= DEAD_LETTER_THRESHOLD)
                 .map(fault -> new Stall(fault.cause + "; its records become dead letters", true))
                 .findFirst()
                 .orElse(null);

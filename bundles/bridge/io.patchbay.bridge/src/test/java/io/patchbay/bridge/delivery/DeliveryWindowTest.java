@@ -385,9 +385,38 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     void reportsTopicWhoseRecordsAllBecomeDeadLetters() {
         open(2, 0);
         failWith(Kind.REJECTED, record -> record % 2 == 0);
-        run(100, 5);
+        run(7, 1);
+        run(1, 5);
         assertThat(window.stall())
                 .isEqualTo(new Stall("topic t0: broken; its records become dead letters", true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, UNIQUE})
+    void reportsFewDeadLettersInARowUntilARecordSucceeds(int keyCount) {
+        open(keyCount, 0);
+        failWith(Kind.REJECTED, record -> true);
+        run(2, 1);
+        assertThat(window.stall()).isNull();
+
+        run(1, 600);
+        assertThat(deadLetters).hasSize(3);
+        assertThat(window.stall().isPartial()).isTrue();
+        assertThat(window.stall().description()).contains("broken", "dead letters");
+
+        window.add(new OrderingKey("t0", null), read++, published++);
+        window.succeed(window.next());
+        assertThat(window.stall()).isNull();
+    }
+
+    @Test
+    void reportsNoLastingStallForBadRecordsAmongValidOnes() {
+        open(UNIQUE, 0);
+        failWith(Kind.RETRIABLE, record -> record < 5);
+        run(50, 1);
+        run(50, 600);
+        assertThat(deadLetters).hasSize(5);
+        assertThat(window.stall()).isNull();
     }
 
     @Test
@@ -420,7 +449,7 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
         open(UNIQUE, 0);
         failWith(Kind.REJECTED, record -> record % 5 != 0);
         latency = record -> record % 5 == 0 ? 50 * MILLI : MILLI;
-        run(50, 10);
+        run(51, 10);
         assertThat(deadLetters).hasSize(40);
         assertThat(window.stall()).isNull();
     }
