@@ -688,7 +688,13 @@ public final class DeliveryWindow<T> {
     private String describe(Delivery<T> delivery) {
         String destination = owner.destinationOf(delivery.record);
         String cause = delivery.history.cause();
-        return cause.contains(destination) ? cause : destination + ": " + cause;
+        // A short name can be the start of another word, as in "topic authorization failed".
+        boolean isNamed =
+                destination.isEmpty()
+                        || cause.endsWith(destination)
+                        || cause.contains(destination + " ")
+                        || cause.contains(destination + ":");
+        return isNamed ? cause : destination + ": " + cause;
     }
 
     private void updateStall(long now) {

@@ -268,6 +268,14 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
+    void namesDestinationThatIsAPrefixOfAWordInTheCause() {
+        open(1, 0);
+        destination = record -> SendResult.unavailable("topic t01 is offline");
+        run(1, 1);
+        assertThat(window.stall().description()).isEqualTo("topic t0: topic t01 is offline");
+    }
+
+    @Test
     void sendsProbeAgainIfItOvertookValidRecords() {
         open(1, 0);
         failWith(Kind.RETRIABLE, record -> record == 0 && accepted.isEmpty());

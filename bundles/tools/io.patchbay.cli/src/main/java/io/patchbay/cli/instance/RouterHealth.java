@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * What a running local router reports about itself.
@@ -57,8 +58,7 @@ record RouterHealth(boolean isReady, List<Finding> findings, Set<String> invalid
                     new Finding(
                             isWarning ? Finding.Status.WARNING : Finding.Status.ERROR,
                             Values.text(problem, "kind"),
-                            (message.contains(subject) ? message : subject + ": " + message)
-                                    + since,
+                            withSubject(subject, message) + since,
                             Values.text(problem, "fix")));
             unexplained.removeIf(reason -> reason.contains(message));
             if (Values.text(problem, "kind").matches("config_(invalid|rejected)")) {
@@ -69,6 +69,14 @@ record RouterHealth(boolean isReady, List<Finding> findings, Set<String> invalid
             findings.add(Finding.error("not_ready", reason, "see docs/guides/troubleshooting.md"));
         }
         return new RouterHealth(waitingFor.isEmpty(), findings, invalidFiles);
+    }
+
+    /** Only a prefix counts as naming the subject, because a name can also be an ordinary word. */
+    private static String withSubject(String subject, String message) {
+        boolean isNamed =
+                subject.isEmpty()
+                        || message.matches("(?s)(\\S*/)?" + Pattern.quote(subject) + ":.*");
+        return isNamed ? message : subject + ": " + message;
     }
 
     /** Returns whether the router already reports the file that an offline check has rejected. */

@@ -39,6 +39,20 @@ class RouterHealthTest {
     }
 
     @Test
+    void namesSubjectThatOccursInTheMessageByChance() {
+        var problems =
+                List.of(
+                        problem("error", "c", "connection refused"),
+                        problem("error", "in", "lost in transit"),
+                        problem("error", "a.cfg", "/etc/a.cfg: bad key"));
+
+        assertThat(RouterHealth.of(problems, null).findings())
+                .extracting(Finding::message)
+                .containsExactly(
+                        "c: connection refused", "in: lost in transit", "/etc/a.cfg: bad key");
+    }
+
+    @Test
     void coversOfflineErrorsOfFilesThatTheRouterRejects() {
         var rejected = Map.of("kind", "config_rejected", "subject", "a.cfg", "message", "bad key");
 
@@ -60,6 +74,6 @@ class RouterHealthTest {
         assertThat(health.isReady()).isFalse();
         assertThat(health.findings())
                 .extracting(Finding::message)
-                .containsExactly("the store is full", "waiting for nodes");
+                .containsExactly("store: the store is full", "waiting for nodes");
     }
 }
