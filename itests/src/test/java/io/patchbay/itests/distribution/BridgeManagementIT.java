@@ -187,6 +187,16 @@ class BridgeManagementIT {
             assertThat(admin.result("bondy.bridge.dead_letter.replay", "letters", List.of(first)))
                     .isEqualTo(1L);
             awaitHook("letters", "eva");
+            Object second = Caller.dict(deadLetters.getLast()).get("id");
+            for (String verb : List.of("replay", "purge")) {
+                assertRejected(
+                        admin,
+                        "bondy.error.not_found",
+                        "ids",
+                        "bondy.bridge.dead_letter." + verb,
+                        "letters",
+                        List.of(first, second));
+            }
             assertThat(admin.result("bondy.bridge.dead_letter.purge", "letters")).isEqualTo(1L);
 
             eventually()

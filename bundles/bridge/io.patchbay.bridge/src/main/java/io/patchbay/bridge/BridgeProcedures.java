@@ -54,6 +54,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -540,13 +541,34 @@ final class BridgeProcedures {
     private CompletionStage<Payload> replay(ManagementCall call) {
         RunningMapping mapping = runningMapping(call);
         List<Long> ids = ids(call);
-        return runAsync(() -> (long) mapping.replay(ids));
+        return runAsync(() -> (long) mapping.replay(requireDeadLetters(mapping, ids)));
     }
 
     private CompletionStage<Payload> purge(ManagementCall call) {
         RunningMapping mapping = runningMapping(call);
         List<Long> ids = ids(call);
-        return runAsync(() -> (long) mapping.deadLetters.remove(mapping.selectDeadLetterIds(ids)));
+        return runAsync(
+                () ->
+                        (long)
+                                mapping.deadLetters.remove(
+                                        mapping.selectDeadLetterIds(
+                                                requireDeadLetters(mapping, ids))));
+    }
+
+    /** Returns the IDs, or fails before anything is changed if one of them does not exist. */
+    private static List<Long> requireDeadLetters(RunningMapping mapping, List<Long> ids) {
+        var missing = new TreeSet<>(ids);
+        if (!missing.isEmpty()) {
+            mapping.deadLetters.ids().forEach(missing::remove);
+        }
+        if (!missing.isEmpty()) {
+            throw ManagementError.exception(
+                    ManagementError.NOT_FOUND,
+                    "mapping %s has no dead letter with the number %d"
+                            .formatted(mapping.spec().name(), missing.first() + 1),
+                    "ids");
+        }
+        return ids;
     }
 
     /**
