@@ -22,6 +22,13 @@ public final class PluginNameConnector implements BridgeConnector {
                 PluginNameSettings.class, SettingTypes.None.class, SettingTypes.None.class);
     }
 
+    /** Rejects an inbound mapping before it is stored. */
+    @Override
+    public void validateSource(
+            ConfigReader settings, ConfigReader options, int shards, boolean answersRequests) {
+        throw options.error("is not supported: the connector only sends");
+    }
+
     @Override
     public BrokerConnection open(String name, ConfigReader reader) {
         var settings = SettingsBinder.bind(PluginNameSettings.class, reader);

@@ -2,6 +2,7 @@ package plugin_package;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.RecordHandler;
@@ -42,6 +43,17 @@ class PluginNameConnectorTest extends ConnectorContract {
     @Override
     protected AutoCloseable consume(String topic, RecordHandler handler) {
         return new SpoolSource(directory, topic, handler);
+    }
+
+    @Test
+    void rejectsInboundMapping() {
+        var options = ConfigReader.of(Map.of());
+        assertThatThrownBy(
+                        () ->
+                                connector()
+                                        .validateSource(
+                                                ConfigReader.of(settings()), options, 1, false))
+                .hasMessageContaining("only sends");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.SettingsBinder;
 
@@ -23,6 +24,13 @@ public final class PluginNameConnector implements BridgeConnector {
                 PluginNameSettings.class,
                 SettingTypes.None.class,
                 PluginNameSettings.SourceOptions.class);
+    }
+
+    /** Rejects an outbound mapping before it is stored. */
+    @Override
+    public void validateSink(ConfigReader settings, ConfigReader options) {
+        throw new ConfigException(
+                "outbound mappings are not supported: the connector only consumes");
     }
 
     @Override

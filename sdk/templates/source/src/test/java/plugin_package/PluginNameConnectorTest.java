@@ -2,6 +2,7 @@ package plugin_package;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -28,6 +29,13 @@ class PluginNameConnectorTest {
 
     private static ConfigReader settings(Path spool) {
         return ConfigReader.of(Map.of("directory", spool.toString()));
+    }
+
+    @Test
+    void rejectsOutboundMapping() {
+        var options = ConfigReader.of(Map.of());
+        assertThatThrownBy(() -> connector.validateSink(settings(directory), options))
+                .hasMessageContaining("only consumes");
     }
 
     @Test
