@@ -202,6 +202,20 @@ class AdminCommandsTest {
         assertThat(output.toString()).contains("no answer from: n3");
     }
 
+    @ParameterizedTest
+    @CsvSource({"user list, true", "bridge add in --link w --from x, false"})
+    void suggestsAnotherRealmOnlyIfTheRequestAddressesOne(String line, boolean hasHint) {
+        if (!hasHint) {
+            responses.add(new Response(200, "{\"name\":\"w\",\"connector\":\"http\"}"));
+        }
+        responses.add(new Response(400, "{\"message\":\"refused\"}"));
+
+        assertThat(execute(line)).isEqualTo(1);
+
+        assertThat(output.toString()).contains("refused");
+        assertThat(output.toString().contains("--realm")).isEqualTo(hasHint);
+    }
+
     @Test
     void updateEditsCurrentDocument() {
         responses.add(new Response(200, "{\"retry\":{\"min\":\"1s\"}}"));

@@ -386,7 +386,10 @@ final class AdminRequest {
                                     .orElse(null);
             checkEffect(invocation, result);
         } catch (CommandException e) {
-            throw usesRealm && !invocation.has(Connection.REALM) ? withRealmHint(e, connection) : e;
+            // A realm in the body is only stored, so it does not explain an error.
+            boolean usesDefaultRealm =
+                    path.contains("{realm}") && !invocation.has(Connection.REALM);
+            throw usesDefaultRealm ? withRealmHint(e, connection) : e;
         }
         if (successMessage == null || invocation.has(Option.JSON)) {
             print(invocation, result);
