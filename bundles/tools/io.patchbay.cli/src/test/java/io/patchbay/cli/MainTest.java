@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.cli.command.Environment;
 import io.patchbay.cli.command.Terminal;
+import io.patchbay.support.health.ProblemKind;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,16 @@ class MainTest {
                                                             .startsWith(command.qualifiedName());
                                                     parse(example);
                                                 }));
+    }
+
+    @Test
+    void commandsInTheFixesOfProblemsAreValid() {
+        Pattern command = Pattern.compile("'(patchbay [^']+)'");
+        assertThat(
+                        Stream.of(ProblemKind.values())
+                                .flatMap(kind -> command.matcher(kind.fix()).results()))
+                .isNotEmpty()
+                .allSatisfy(match -> parse(match.group(1)));
     }
 
     @Test

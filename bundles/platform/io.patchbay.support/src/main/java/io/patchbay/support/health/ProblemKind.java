@@ -111,20 +111,20 @@ public enum ProblemKind {
     /** A mapping that is not paused fails or makes no progress. Subject: the mapping. */
     BRIDGE_MAPPING_BLOCKED(
             Severity.ERROR,
-            "correct the mapping or its destination, and it continues by itself; then check 'patchbay bridge dead-letter list'"),
+            "correct the mapping or its destination, and it continues by itself; to give up a single bad event, set retry.limit; then check 'patchbay bridge dead-letter list MAPPING'"),
 
     /** A mapping delivers only a part of its data. Subject: the mapping. */
     BRIDGE_MAPPING_DEGRADED(
             Severity.WARNING,
-            "remove the cause; 'patchbay bridge status' shows the backlog and the dead letters"),
+            "remove the cause; 'patchbay bridge status MAPPING' shows the backlog and the dead letters"),
 
     /** An operator has paused a mapping. Subject: the mapping. */
-    BRIDGE_MAPPING_PAUSED(Severity.WARNING, "run 'patchbay bridge resume'"),
+    BRIDGE_MAPPING_PAUSED(Severity.WARNING, "run 'patchbay bridge resume MAPPING'"),
 
     /** The dead letters of a mapping take half of their limit or more. Subject: the mapping. */
     BRIDGE_DEAD_LETTERS_FILLING(
             Severity.WARNING,
-            "run 'patchbay bridge dead-letter replay' or 'purge', or raise dead_letters.bytes_max"),
+            "run 'patchbay bridge dead-letter replay MAPPING' or 'purge', or raise dead_letters.bytes_max"),
 
     /** A relay cannot reach its remote router. Subject: the relay and its realm. */
     RELAY_DOWN(Severity.WARNING, "check the remote router and the settings of the relay"),
