@@ -33,7 +33,7 @@ public enum ProblemKind {
     /** An event log acknowledges nothing until it reaches another node. Subject: as above. */
     HISTORY_ISOLATED(
             Severity.ERROR,
-            "start another member, or run 'patchbay cluster forget' for those that will not return, which gives up the events that are only on their disks"),
+            "start another member, or run 'patchbay cluster forget NODE' for those that will not return, which gives up the events that are only on their disks"),
 
     /** Another node has evicted events that the rule keeps. Subject: as above. */
     HISTORY_DIFFERS(
@@ -43,7 +43,7 @@ public enum ProblemKind {
     /** A log keeps higher limits than those of its restored rule. Subject: as above. */
     HISTORY_LIMITS_KEPT(
             Severity.WARNING,
-            "raise the limits of the rule, or confirm the lower ones with 'patchbay realm update --force', which deletes events"),
+            "raise the limits of the rule, or confirm the lower ones with 'patchbay realm update REALM --force', which deletes events"),
 
     /** The node is not ready, because it lacks data. Subject: history, bridge or store. */
     DATA_INCOMPLETE(
@@ -135,12 +135,12 @@ public enum ProblemKind {
     /** This node is being decommissioned. Subject: its name. */
     NODE_LEAVING(
             Severity.WARNING,
-            "wait, do as the message says, or run 'patchbay cluster decommission --cancel'"),
+            "wait, do as the message says, or run 'patchbay cluster decommission NODE --cancel'"),
 
     /** Another member of the cluster cannot be reached. Subject: the node. */
     NODE_UNREACHABLE(
             Severity.WARNING,
-            "start the node, or run 'patchbay cluster forget', which gives up the data that is only on its disk");
+            "start the node, or run 'patchbay cluster forget NODE', which gives up the data that is only on its disk");
 
     /** How urgent a problem is, most urgent first. */
     public enum Severity {
