@@ -26,6 +26,10 @@ final class Backlogs {
 
     private final QueuePeers peers;
     private final Map<String, Backlog> byNode = new HashMap<>();
+
+    /** Since when each reachable node has had no channel. */
+    private final Map<String, Long> withoutChannelNanos = new HashMap<>();
+
     private long leastBytes = Long.MAX_VALUE;
     private @Nullable Long progressNanos;
 
@@ -40,6 +44,7 @@ final class Backlogs {
     /** Forgets the answers, which say nothing about a later wait. */
     synchronized void clear() {
         byNode.clear();
+        withoutChannelNanos.clear();
         leastBytes = Long.MAX_VALUE;
         progressNanos = null;
     }
@@ -53,6 +58,9 @@ final class Backlogs {
             alive.clear();
         }
         byNode.values().forEach(backlog -> alive.addAll(backlog.nodes()));
+        withoutChannelNanos
+                .keySet()
+                .removeIf(node -> !alive.contains(node) || peers.find(node).isPresent());
         Duration idle = timeWithoutProgress(now);
         var members = new TreeSet<>(alive);
         members.addAll(peers.unreachableNames());
@@ -60,7 +68,7 @@ final class Backlogs {
                 .map(
                         node ->
                                 alive.contains(node)
-                                        ? copyOf(node, idle)
+                                        ? copyOf(node, idle, now)
                                         : new MemberCopy(node, Status.UNREACHABLE))
                 .toList();
     }
@@ -74,7 +82,7 @@ final class Backlogs {
         return Duration.ofNanos(now - progressNanos);
     }
 
-    private MemberCopy copyOf(String node, Duration idle) {
+    private MemberCopy copyOf(String node, Duration idle, long now) {
         boolean isStalled = idle.compareTo(CatchUpGate.TIMEOUT) > 0;
         Backlog backlog = byNode.get(node);
         if (backlog != null && backlog.bytes() > 0) {
@@ -83,8 +91,12 @@ final class Backlogs {
         if (backlog != null) {
             return new MemberCopy(node, backlog.isSource() ? Status.COMPLETE : Status.INCOMPLETE);
         }
-        if (peers.find(node).isEmpty() && idle.compareTo(CHANNEL_TIMEOUT) > 0) {
-            return new MemberCopy(node, Status.INCOMPLETE);
+        if (peers.find(node).isEmpty()) {
+            // A member that returns after a long wait is reachable before its channel opens.
+            long since = withoutChannelNanos.computeIfAbsent(node, absent -> now);
+            if (now - since > CHANNEL_TIMEOUT.toNanos()) {
+                return new MemberCopy(node, Status.INCOMPLETE);
+            }
         }
         return new MemberCopy(node, isStalled ? Status.UNAVAILABLE : Status.PENDING);
     }

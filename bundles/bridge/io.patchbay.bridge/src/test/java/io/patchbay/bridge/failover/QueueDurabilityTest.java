@@ -269,6 +269,34 @@ class QueueDurabilityTest {
         assertThat(cluster.start("n2").replicator().unmetCondition()).isEmpty();
     }
 
+    /** Returns a replacement of n2 that has long waited for n1, which has the only copy. */
+    private QueueReplicator replaceWhileSourceIsDown() throws IOException {
+        cluster.kill("n2");
+        cluster.wipeDisk("n2");
+        cluster.kill("n1");
+        QueueReplicator replacement = cluster.start("n2").replicator();
+        assertStaysUnready(replacement, 30);
+        return replacement;
+    }
+
+    private void assertStaysUnready(QueueReplicator replicator, int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            assertThat(replicator.unmetCondition()).isPresent();
+            cluster.advanceSeconds(1);
+        }
+    }
+
+    @Test
+    void replacementWaitsForChannelOfSourceThatReturnsLate() throws IOException {
+        QueueReplicator replacement = replaceWhileSourceIsDown();
+
+        cluster.withoutBridge.add("n1");
+        assertStaysUnready(replacement, 5);
+
+        cluster.advanceSeconds(10);
+        assertThat(replacement.unmetCondition()).as("n1 may have no bridge at all").isEmpty();
+    }
+
     @Test
     void takeoverOfDeadLettersEvictsNoneAndLeavesRoomForOwnOnes() throws IOException {
         List<DeadLetter> tenth = List.of(DeadLetter.of("large", new byte[100_000]));

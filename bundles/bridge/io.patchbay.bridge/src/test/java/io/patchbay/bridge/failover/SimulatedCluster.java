@@ -63,6 +63,9 @@ final class SimulatedCluster {
     private final ManualLoop clock = loops.next();
     private long bootCount;
 
+    /** The nodes that are reachable, but have not started the bridge. */
+    final Set<String> withoutBridge = new HashSet<>();
+
     final Set<String> leaving = new HashSet<>();
     final Set<String> removed = new HashSet<>();
     Duration failoverTimeout = FAILOVER_TIMEOUT;
@@ -188,6 +191,7 @@ final class SimulatedCluster {
                     reachable.add(member.self);
                 }
             }
+            withoutBridge.forEach(name -> reachable.add(new Node(name, 0)));
             return reachable;
         }
 
