@@ -475,7 +475,12 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                     queue.mover.onMoved(peer, moved);
                 }
             }
-            case BacklogQuery query -> peer.send(backlog(query));
+            case BacklogQuery query -> {
+                // Queues that are not open yet would pass for empty ones. The peer asks again.
+                if (!lifecycle.isLoading()) {
+                    peer.send(backlog(query));
+                }
+            }
             case Backlog backlog -> backlogs.put(peer.node().name(), backlog);
         }
     }

@@ -298,6 +298,18 @@ class QueueDurabilityTest {
     }
 
     @Test
+    void replacementWaitsForSourceThatHasNotOpenedItsQueues() throws IOException {
+        QueueReplicator replacement = replaceWhileSourceIsDown();
+
+        Member source = cluster.startWithoutMappings("n1");
+        assertStaysUnready(replacement, 5);
+        source.loadMappings();
+        awaitReady("n2");
+
+        assertThat(node("n2").replicationStatus().replicaBytes().get("n1")).isPositive();
+    }
+
+    @Test
     void takeoverOfDeadLettersEvictsNoneAndLeavesRoomForOwnOnes() throws IOException {
         List<DeadLetter> tenth = List.of(DeadLetter.of("large", new byte[100_000]));
         for (int i = 0; i < 7; i++) {

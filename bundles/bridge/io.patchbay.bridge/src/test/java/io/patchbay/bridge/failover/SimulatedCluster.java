@@ -86,7 +86,7 @@ final class SimulatedCluster {
         private final QueueReplicator replicator;
         private final DataCatalog catalog;
         final DurableOutbox outbox;
-        private final QueueReplicator.ReplicationHandle replication;
+        private QueueReplicator.ReplicationHandle replication;
         private boolean isFull;
         boolean isHalfFull;
         final DeadLetterQueue deadLetters;
@@ -112,10 +112,14 @@ final class SimulatedCluster {
             catalog.attach(MAPPING, "shop", MAPPING);
             catalog.sync(store);
             outbox = new DurableOutbox(queue, OWNER, NO_FORMATS);
-            replication = replicator.replicate(MAPPING, outbox, this::takeOver);
             deadLetters =
                     new DeadLetterQueue(nodeDirectory.resolve("dead-letters"), OWNER, 1 << 20);
+        }
+
+        void loadMappings() {
+            replication = replicator.replicate(MAPPING, outbox, this::takeOver);
             replicator.replicate(MAPPING, deadLetters);
+            catalog.sweep(Set.of(MAPPING), 0);
         }
 
         private CompletableFuture<Void> takeOver(List<QueuedEvent> events, boolean isUrgent) {
@@ -237,6 +241,17 @@ final class SimulatedCluster {
     /** Starts a node and connects it to all others. */
     Member start(String name) throws IOException {
         var member = new Member(name);
+        member.loadMappings();
+        return join(member);
+    }
+
+    /** Like {@link #start}, but the channels open before {@link Member#loadMappings}. */
+    Member startWithoutMappings(String name) throws IOException {
+        return join(new Member(name));
+    }
+
+    private Member join(Member member) {
+        String name = member.self.name();
         members.put(name, member);
         names.add(name);
         members.keySet().forEach(other -> connect(name, other));

@@ -112,6 +112,11 @@ public final class CopyLifecycle implements AutoCloseable {
         return !isAny(COPYING) && (isAny(COMPLETE) || isAny(CATCHING_UP));
     }
 
+    /** Returns whether the component has yet to attach all of its data. */
+    public synchronized boolean isLoading() {
+        return phase == Phase.LOADING;
+    }
+
     /** Continues with the facts that were saved before a restart. */
     synchronized void restore(Inheritance saved) {
         clusterId = saved.clusterId;
