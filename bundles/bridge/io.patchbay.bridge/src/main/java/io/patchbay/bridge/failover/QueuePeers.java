@@ -28,6 +28,11 @@ final class QueuePeers {
         }
     }
 
+    /** Returns whether the cluster has been unbound, so that its members are unknown. */
+    boolean hasLostCluster() {
+        return cluster == null && !localNodeName.isEmpty();
+    }
+
     /**
      * Returns the name of this node. It remains set after the cluster is unbound, because channels
      * may still be open.

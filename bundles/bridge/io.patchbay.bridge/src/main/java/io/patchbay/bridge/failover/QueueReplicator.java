@@ -382,7 +382,8 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
      * end a wait, so call it only when the mappings and the other nodes are known. Does not block.
      */
     public Optional<String> unmetCondition() {
-        if (lifecycle.unmetCondition().isPresent()) {
+        // Without its cluster, as during a shutdown, this node would seem to be the only member.
+        if (lifecycle.unmetCondition().isPresent() && !peers.hasLostCluster()) {
             lifecycle.onAllCompared(isEnabled ? backlogs.memberCopies(loop.nanoTime()) : List.of());
         }
         return lifecycle.unmetCondition();

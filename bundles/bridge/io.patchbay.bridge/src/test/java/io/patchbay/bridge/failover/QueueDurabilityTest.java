@@ -310,6 +310,15 @@ class QueueDurabilityTest {
     }
 
     @Test
+    void replacementWaitsWhileItsClusterBundleIsReplaced() throws IOException {
+        QueueReplicator replacement = replaceWhileSourceIsDown();
+
+        replacement.disconnect(node("n2"));
+
+        assertStaysUnready(replacement, 5);
+    }
+
+    @Test
     void takeoverOfDeadLettersEvictsNoneAndLeavesRoomForOwnOnes() throws IOException {
         List<DeadLetter> tenth = List.of(DeadLetter.of("large", new byte[100_000]));
         for (int i = 0; i < 7; i++) {
