@@ -516,6 +516,23 @@ class StorageFaultTest {
     }
 
     @Test
+    void remembersLostDirectoryAfterCrashWhileLoading() throws IOException {
+        startCluster(2, 1000, 1 << 20);
+        publish(a, 3, 1);
+        b.stop();
+        a.kill();
+        LogDirectory.delete(b.logDirectory());
+        b.startWithoutLogs();
+        b.service.open(cluster.log, cluster.rule);
+        cluster.settle();
+        b.kill();
+        b.start();
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(b.isReady()).isFalse();
+    }
+
+    @Test
     void becomesReadyWithNewRuleWhileMemberIsDead() {
         startCluster(3, 1000, 1 << 20);
         cluster.nodes.forEach(SimulatedNode::stop);

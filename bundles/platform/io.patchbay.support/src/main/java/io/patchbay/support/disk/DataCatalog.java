@@ -206,6 +206,7 @@ public final class DataCatalog implements AutoCloseable {
         load();
         layout.roots().forEach(this::discover);
         entries.forEach(this::checkClosedDirectories);
+        save(); // before a vanished directory is created again, and passes for a complete one
         OPEN.add(this);
     }
 
