@@ -189,6 +189,19 @@ public final class CopyLifecycle implements AutoCloseable {
         }
     }
 
+    /** Returns whether there is inherited data of which this node has no files. */
+    synchronized boolean awaitsOwners() {
+        return !inherited.isEmpty();
+    }
+
+    /** Reports that the grace period of that data has ended, and returns its IDs. */
+    synchronized Set<String> onInheritanceExpired() {
+        var expired = new HashSet<>(inherited);
+        inherited.clear();
+        hasUnsavedFacts = true;
+        return expired;
+    }
+
     /**
      * Reports how a copy in use relates to those of the other members.
      *

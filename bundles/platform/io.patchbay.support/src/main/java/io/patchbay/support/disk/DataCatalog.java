@@ -100,6 +100,10 @@ public final class DataCatalog implements AutoCloseable {
     private long sweeps;
     private long lastSweepNanos;
     private long unsavedMillis;
+
+    /** For how long since the start inherited data has had no owner. */
+    private long unclaimedMillis;
+
     private boolean isChanged;
     private boolean hasSaveFailed;
 
@@ -506,6 +510,7 @@ public final class DataCatalog implements AutoCloseable {
                     }
                 });
         deleteAll(due);
+        expireInheritance(elapsedMillis);
         lifecycle.onOwnersKnown();
         publish();
         unsavedMillis += detached.isEmpty() ? 0 : elapsedMillis;
@@ -517,6 +522,17 @@ public final class DataCatalog implements AutoCloseable {
                         deleted.complete(null);
                     }
                 });
+    }
+
+    /**
+     * A replacement does not copy detached data. If all nodes that had it are replaced, none is
+     * left to withdraw its creation, and an owner of the same name would wait for every member.
+     */
+    private void expireInheritance(long elapsedMillis) {
+        unclaimedMillis = lifecycle.awaitsOwners() ? unclaimedMillis + elapsedMillis : 0;
+        if (unclaimedMillis >= GRACE_PERIOD.toMillis()) {
+            lifecycle.onInheritanceExpired().forEach(this::withdrawCreation);
+        }
     }
 
     private void addDirectories(String id, Entry entry) {
@@ -648,12 +664,18 @@ public final class DataCatalog implements AutoCloseable {
                 });
     }
 
-    /** Withdraws the creation of deleted data. A node that still has the data stores it again. */
+    /** Removes the record of a creation. A node that still has the data stores it again. */
     @SuppressWarnings("FutureReturnValueIgnored") // a record that remains only makes new nodes ask
-    private void forget(String id) {
+    private void withdrawCreation(String id) {
         Store current = store;
-        if (current != null && (lifecycle.isFirstCopyComplete(id) || isPurged(id))) {
+        if (current != null) {
             current.commit(List.of(Change.remove(CREATIONS, qualify(id))), WriteOrigin.CLEANUP);
+        }
+    }
+
+    private void forget(String id) {
+        if (lifecycle.isFirstCopyComplete(id) || isPurged(id)) {
+            withdrawCreation(id);
         }
         entries.remove(id);
         lifecycle.onDeleted(id);

@@ -255,6 +255,21 @@ class DataCatalogTest {
     }
 
     @Test
+    void withdrawsCreationOfInheritedDataWhoseOwnerNeverReturns() {
+        store.commit(List.of(Change.put(DataCatalog.CREATIONS, "test.orders", new byte[0])));
+        restart();
+        sweepAfterDays(0);
+        sweepAfterDays(6);
+        assertThat(store.map(DataCatalog.CREATIONS).size()).isOne();
+
+        sweepAfterDays(1);
+        catalog.attach("orders", "shop", "mapping");
+
+        assertThat(lifecycle.stateOf("orders")).contains(CopyState.COMPLETE);
+        assertThat(store.map(DataCatalog.CREATIONS).size()).isZero();
+    }
+
+    @Test
     void copiesInheritedDataWhoseOwnerReturnsAfterRestart() {
         store.commit(List.of(Change.put(DataCatalog.CREATIONS, "test.orders", new byte[0])));
         restart();
