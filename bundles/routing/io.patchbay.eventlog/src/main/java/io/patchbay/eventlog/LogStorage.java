@@ -72,6 +72,9 @@ final class LogStorage implements AutoCloseable {
     private @Nullable OldestEvent oldestEvent;
     private long oldestOrder = Long.MIN_VALUE;
 
+    /** Whether the latest eviction was needed to stay within the current size limits. */
+    private boolean isFull;
+
     /** The event that will be evicted next. */
     record OldestEvent(StreamId stream, LogStream.Head head) {}
 
@@ -321,6 +324,7 @@ final class LogStorage implements AutoCloseable {
     void setRule(HistoryRule newRule) throws IOException {
         boolean changesDurability = newRule.isDurable() != rule.isDurable();
         commit();
+        isFull &= newRule.events() <= rule.events() && newRule.bytes() <= rule.bytes();
         rule = newRule;
         streams().forEach(stream -> stream.setRule(newRule));
         if (changesDurability) {
@@ -565,11 +569,11 @@ final class LogStorage implements AutoCloseable {
         }
         oldestEvent = new OldestEvent(oldestStream.id(), oldest);
         oldestOrder = oldest.order();
-        boolean exceedsLimit =
-                (rule.hasEventLimit() && count > rule.events())
-                        || bytes > rule.bytes()
-                        || oldest.timeMillis() < oldestTime;
+        boolean isTooLarge =
+                (rule.hasEventLimit() && count > rule.events()) || bytes > rule.bytes();
+        boolean exceedsLimit = isTooLarge || oldest.timeMillis() < oldestTime;
         if (exceedsLimit) {
+            isFull = isTooLarge;
             evict(streams, oldestStream, oldest);
         }
         return exceedsLimit;
@@ -594,9 +598,12 @@ final class LogStorage implements AutoCloseable {
     /**
      * Returns the order of the oldest event, or a lower number until the next {@link #evict} has
      * found it. It is {@link Long#MAX_VALUE} if there is no event.
+     *
+     * <p>A full copy returns {@link Long#MIN_VALUE}, because it has evicted nothing too early. A
+     * node that never received a large evicted event may have room for a few older ones.
      */
     long oldestOrder() {
-        return oldestOrder;
+        return isFull ? Long.MIN_VALUE : oldestOrder;
     }
 
     /**

@@ -147,6 +147,35 @@ class RetentionTest {
     }
 
     @Test
+    void reportsNoDifferenceForOldEventsThatFitBesideLargeOnes() {
+        startCluster(2);
+        publish(a, 3);
+        a.stop();
+        for (int i = 0; i < 3; i++) {
+            b.publish(i, new byte[400_000]);
+            cluster.settle();
+        }
+        cluster.heal();
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(problems(ProblemKind.HISTORY_DIFFERS)).isEmpty();
+    }
+
+    @Test
+    void reportsEventsEvictedByNodeThatRaisesLimitLater() {
+        startCluster(2);
+        publish(a, 100);
+        cluster.rule = rule(1000, 6);
+        a.loadLogs();
+        a.publish(1, new byte[1]);
+        cluster.settle();
+        b.loadLogs();
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(problems(ProblemKind.HISTORY_DIFFERS)).hasSize(1);
+    }
+
+    @Test
     void keepsLimitsAfterRestoreUntilNextEdit() {
         startCluster(2);
         publish(a, 10);
