@@ -132,7 +132,7 @@ final class Decommission implements AutoCloseable {
         }
         Set<String> peers = peers();
         Optional<String> refusal =
-                checkEnoughRemain(remaining(peers))
+                checkMembership().or(() -> checkEnoughRemain(remaining(peers)))
                         .or(() -> describeUnreachable(peers).stream().findFirst());
         if (refusal.isPresent()) {
             throw ManagementError.exception(
@@ -149,10 +149,22 @@ final class Decommission implements AutoCloseable {
         if (state() == State.MEMBER) {
             return;
         }
-        if (state() == State.REMOVED || await(identity().resignation()) != Resignation.NONE) {
+        if (state() == State.REMOVED || hasResigned()) {
             throw ManagementError.exception(ManagementError.INVALID_VALUE, REMOVED_MESSAGE);
         }
         giveUp("an operator has canceled it");
+    }
+
+    private boolean hasResigned() {
+        Resignation resignation = await(identity().resignation());
+        return resignation == Resignation.PENDING || resignation == Resignation.CONFIRMED;
+    }
+
+    /** No node accepts the records of an expelled one, so it could never finish. */
+    private Optional<String> checkMembership() {
+        return await(identity().resignation()) == Resignation.EXPELLED
+                ? Optional.of(ClusterIdentity.EXPELLED_MESSAGE)
+                : Optional.empty();
     }
 
     private void giveUp(String reason) {
@@ -218,6 +230,9 @@ final class Decommission implements AutoCloseable {
         Resignation resignation = await(identity().resignation());
         if (resignation == Resignation.CONFIRMED) {
             finish();
+        } else if (resignation == Resignation.EXPELLED) {
+            runIfUnchanged(before, () -> giveUp(ClusterIdentity.EXPELLED_MESSAGE));
+            return List.of();
         } else if (resignation == Resignation.NONE) {
             Set<String> peers = peers();
             List<String> absent = describeUnreachable(peers);

@@ -157,6 +157,16 @@ class DecommissionTest {
         assertThat(node.resignation).isEqualTo(Resignation.NONE);
     }
 
+    @Test
+    void doesNotStartOrContinueOnceForgotten() {
+        decommission.start();
+        node.resignation = Resignation.EXPELLED;
+        decommission.step();
+
+        assertThat(decommission.state()).isEqualTo(Decommission.State.MEMBER);
+        assertRefused(decommission::start, "remove data/store*");
+    }
+
     @ParameterizedTest
     @EnumSource
     void waitsForHolderThatHasDataOrFailsOrIsStopped(DataHolder.Kind kind) throws IOException {

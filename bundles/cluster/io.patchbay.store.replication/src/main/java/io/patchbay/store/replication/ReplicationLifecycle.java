@@ -59,9 +59,6 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationLifecycle.class);
 
-    private static final String EXPELLED_MESSAGE =
-            "this node was expelled from the cluster; see docs/concepts/replication.md for how to rejoin";
-
     private final LocalStore local;
     private final StoreQuota quota;
     private final MergeRuleRegistry rules;
@@ -343,6 +340,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
         if (state.isExpelled()) {
             if (!wasExpelled && !replica.hasResigned()) {
                 fence();
+                reportWait();
             }
         } else if (!isOpening && !isOpen) {
             openWhenInitialized();
@@ -487,7 +485,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
     /** Lists the wait for the records among the problems, like those for logs and queues. */
     private void reportWait() {
-        Optional<String> wait = describeWait();
+        Optional<String> wait = state.isExpelled() ? Optional.of(EXPELLED_MESSAGE) : describeWait();
         synchronized (problems) {
             // The store may have been published meanwhile, after which nothing reports again.
             if (wait.isPresent() && !pendingCondition.isEmpty()) {

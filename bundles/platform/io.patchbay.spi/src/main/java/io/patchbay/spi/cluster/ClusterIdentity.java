@@ -90,6 +90,10 @@ public interface ClusterIdentity {
      */
     CompletionStage<Void> expel(String node);
 
+    /** Tells an operator what to do with a node that another one has removed. */
+    String EXPELLED_MESSAGE =
+            "this node was expelled from the cluster; stop it, and to let it rejoin, remove data/store* and start it";
+
     /** How far this node has removed itself from the member list. */
     enum Resignation {
         /** It has not resigned. */
@@ -97,7 +101,9 @@ public interface ClusterIdentity {
         /** It has resigned, which is permanent. The store refuses commits. */
         PENDING,
         /** Another node has stored the resignation. */
-        CONFIRMED
+        CONFIRMED,
+        /** It cannot resign, because another node has removed it. */
+        EXPELLED
     }
 
     /**

@@ -45,6 +45,7 @@ final class DecommissionCommand {
             return Map.of("node", node, "state", "member");
         }
         if (!isRemoved(call, node)) {
+            requireReachable(call, node);
             if (!call.invocation().has(AdminRequest.YES)) {
                 call.invocation().terminal().confirm("Remove node " + node + " permanently?");
             }
@@ -52,6 +53,14 @@ final class DecommissionCommand {
             follow(call, node);
         }
         return Map.of("node", node, "state", "removed");
+    }
+
+    private static void requireReachable(AdminRequest.Call call, String node) throws IOException {
+        if (JsonValues.asArray(JsonValues.get(call.client().get("/cluster"), "unreachable")).contains(node)) {
+            throw CommandException.failure(
+                    "node %s is unreachable; start it, or run 'patchbay cluster forget %s', which gives up the data that is only on its disk"
+                            .formatted(node, node));
+        }
     }
 
     /** Returns whether the node has been decommissioned, and throws if it was forgotten instead. */

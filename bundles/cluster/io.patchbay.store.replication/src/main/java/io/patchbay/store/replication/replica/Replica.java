@@ -286,7 +286,7 @@ public final class Replica {
     /** Returns the state of the resignation, and asks the peers to confirm a pending one. */
     public Resignation pollResignation() {
         if (!hasResigned()) {
-            return Resignation.NONE;
+            return protocol.isExpelled() ? Resignation.EXPELLED : Resignation.NONE;
         }
         protocol.pollAllPeers();
         return protocol.isExpelled() ? Resignation.CONFIRMED : Resignation.PENDING;
