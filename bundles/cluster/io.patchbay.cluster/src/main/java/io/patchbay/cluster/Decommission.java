@@ -132,7 +132,8 @@ final class Decommission implements AutoCloseable {
         }
         Set<String> peers = peers();
         Optional<String> refusal =
-                checkMembership().or(() -> checkEnoughRemain(remaining(peers)))
+                checkMembership()
+                        .or(() -> checkEnoughRemain(remaining(peers)))
                         .or(() -> describeUnreachable(peers).stream().findFirst());
         if (refusal.isPresent()) {
             throw ManagementError.exception(

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * together do not wait for each other. Thread-safe.
  */
 final class Backlogs {
-    /** A node without the bridge never opens a channel. */
+    /** A node whose bridge does not run opens no channel. Only a first copy waits for it longer. */
     private static final Duration CHANNEL_TIMEOUT = Duration.ofSeconds(10);
 
     private final QueuePeers peers;
@@ -95,7 +95,7 @@ final class Backlogs {
             // A member that returns after a long wait is reachable before its channel opens.
             long since = withoutChannelNanos.computeIfAbsent(node, absent -> now);
             if (now - since > CHANNEL_TIMEOUT.toNanos()) {
-                return new MemberCopy(node, Status.INCOMPLETE);
+                return new MemberCopy(node, Status.UNAVAILABLE);
             }
         }
         return new MemberCopy(node, isStalled ? Status.UNAVAILABLE : Status.PENDING);

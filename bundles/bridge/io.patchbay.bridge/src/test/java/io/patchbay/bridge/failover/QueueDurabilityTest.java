@@ -294,7 +294,7 @@ class QueueDurabilityTest {
         assertStaysUnready(replacement, 5);
 
         cluster.advanceSeconds(10);
-        assertThat(replacement.unmetCondition()).as("n1 may have no bridge at all").isEmpty();
+        assertThat(replacement.unmetCondition().orElseThrow()).contains("n1 to serve its copy");
     }
 
     @Test

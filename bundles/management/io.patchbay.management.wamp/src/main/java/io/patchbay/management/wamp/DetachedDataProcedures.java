@@ -111,7 +111,9 @@ public final class DetachedDataProcedures implements ManagementProcedures {
         if (DataCatalog.stateOf(id).orElseThrow(DetachedDataProcedures::notDetached)
                 != CopyState.DETACHED) {
             throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE, "this node uses the data", ID);
+                    ManagementError.INVALID_VALUE,
+                    "a rule or mapping uses the data; remove it first, or use 'patchbay history purge' for a history",
+                    ID);
         }
         var query = new ManagementCall(call.caller(), call.realm(), call.arguments(), Map.of());
         // A node that does not answer keeps the data if it uses it.
@@ -146,6 +148,8 @@ public final class DetachedDataProcedures implements ManagementProcedures {
 
     private static WampException notDetached() {
         return ManagementError.exception(
-                ManagementError.NOT_FOUND, "this node has no such detached data", ID);
+                ManagementError.NOT_FOUND,
+                "no such data is detached; 'patchbay detached list' shows the IDs",
+                ID);
     }
 }

@@ -40,6 +40,7 @@ import java.util.stream.Collectors;
  * Thread-safe and non-blocking.
  */
 public final class CopyLifecycle implements AutoCloseable {
+    private static final int MAX_NAMED_OWNERS = 10;
     private static final String COMPARING = "being compared with the other nodes";
 
     private final String scope;
@@ -277,7 +278,7 @@ public final class CopyLifecycle implements AutoCloseable {
         }
         long lost = maxRemainingBytes(unreachable);
         return Optional.of(
-                "waiting for %s, as no reachable node has a complete copy; start each of them, or run 'patchbay cluster forget %s', which gives up all events that are only on its disk%s"
+                "waiting for %s, as no reachable node has a complete copy; start one that has it, or else remove each with a command like 'patchbay cluster forget %s', which gives up all events that are only on its disk%s"
                         .formatted(
                                 namesOf(unreachable),
                                 unreachable.getFirst().node(),
@@ -346,11 +347,20 @@ public final class CopyLifecycle implements AutoCloseable {
         if (waits.isEmpty()) {
             problems.clear(ProblemKind.DATA_INCOMPLETE, scope);
         } else {
-            String owner = copyOf(waits.keySet().iterator().next()).owner;
-            problems.raise(
-                    ProblemKind.DATA_INCOMPLETE,
-                    scope,
-                    describeFirstWait(owner.isEmpty() ? title : title + " of " + owner));
+            List<String> owners =
+                    waits.keySet().stream()
+                            .limit(MAX_NAMED_OWNERS)
+                            .map(id -> copyOf(id).owner.isEmpty() ? id : copyOf(id).owner)
+                            .toList();
+            String message = describeFirstWait(title + " of " + owners.getFirst());
+            if (owners.size() > 1) {
+                int unnamed = waits.size() - owners.size();
+                message +=
+                        "; also waiting: "
+                                + String.join(", ", owners.subList(1, owners.size()))
+                                + (unnamed > 0 ? " and " + unnamed + " more" : "");
+            }
+            problems.raise(ProblemKind.DATA_INCOMPLETE, scope, message);
         }
     }
 
@@ -363,8 +373,7 @@ public final class CopyLifecycle implements AutoCloseable {
     }
 
     private String describeFirstWait(String subject) {
-        String others = waits.size() > 1 ? " (" + waits.size() + " copies are waiting)" : "";
-        return subject + " is " + waits.values().iterator().next() + others;
+        return subject + " is " + waits.values().iterator().next();
     }
 
     synchronized boolean isFirstCopyComplete(String id) {

@@ -13,6 +13,7 @@ import io.patchbay.support.health.ProblemReporter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -653,11 +654,13 @@ public final class DataCatalog implements AutoCloseable {
                             delete(id, kind);
                         }
                         forget(id);
-                        LOG.info(
-                                "Deleted {} with {} bytes, because {}",
-                                describe(id, entry),
-                                entry.bytes,
-                                reason);
+                        // A mapping uses an empty directory until its realm has been loaded.
+                        LOG.atLevel(entry.bytes == 0 ? Level.DEBUG : Level.INFO)
+                                .log(
+                                        "Deleted {} with {} bytes, because {}",
+                                        describe(id, entry),
+                                        entry.bytes,
+                                        reason);
                     } catch (IOException | UncheckedIOException e) {
                         onFailure(id, entry, e);
                     }

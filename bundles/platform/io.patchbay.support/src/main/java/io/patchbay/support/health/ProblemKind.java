@@ -38,7 +38,7 @@ public enum ProblemKind {
     /** Another node has evicted events that the rule keeps. Subject: as above. */
     HISTORY_DIFFERS(
             Severity.WARNING,
-            "check the clock of that node; then, while the others are up, stop it, delete the directory of the log and start it"),
+            "correct the clock of that node if it is wrong; then, while the others are up, stop it, delete the directory of the log and start it"),
 
     /** A log keeps higher limits than those of its restored rule. Subject: as above. */
     HISTORY_LIMITS_KEPT(

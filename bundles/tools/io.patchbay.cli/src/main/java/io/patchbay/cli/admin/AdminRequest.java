@@ -124,7 +124,7 @@ final class AdminRequest {
             } else {
                 Option parameter =
                         Option.parameter(
-                                placeholder.toUpperCase(Locale.ROOT), describe(placeholder));
+                                placeholder.toUpperCase(Locale.ROOT), describe(placeholder, path));
                 placeholders.put(placeholder, parameter);
                 command.options(parameter);
             }
@@ -147,9 +147,13 @@ final class AdminRequest {
         return new AdminRequest("DELETE", name, path, summary);
     }
 
-    private static String describe(String placeholder) {
+    private static String describe(String placeholder, String path) {
         return switch (placeholder) {
-            case "uri" -> "URI of the realm.";
+            case "uri" ->
+                    path.contains("/history/")
+                            ? "Topic or pattern of the rule."
+                            : "URI of the realm.";
+            case "id" -> "ID, as the list shows it.";
             case "session", "subscription", "api", "document" ->
                     "ID of the " + placeholder.replace("api", "API") + ".";
             case "revision" -> "Revision number.";

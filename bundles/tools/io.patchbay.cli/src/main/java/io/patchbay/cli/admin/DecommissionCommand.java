@@ -56,7 +56,8 @@ final class DecommissionCommand {
     }
 
     private static void requireReachable(AdminRequest.Call call, String node) throws IOException {
-        if (JsonValues.asArray(JsonValues.get(call.client().get("/cluster"), "unreachable")).contains(node)) {
+        if (JsonValues.asArray(JsonValues.get(call.client().get("/cluster"), "unreachable"))
+                .contains(node)) {
             throw CommandException.failure(
                     "node %s is unreachable; start it, or run 'patchbay cluster forget %s', which gives up the data that is only on its disk"
                             .formatted(node, node));
