@@ -12,10 +12,13 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -243,6 +246,9 @@ public final class NodeCalls implements ClusterProtocol {
                     .aggregator()
                     .split(call, nodes)
                     .forEach((node, part) -> answers.put(node, callOn(node, part, timeout)));
+            if (answers.size() > 1) {
+                answers.computeIfPresent(self, (node, answer) -> answer.thenApply(this::hold));
+            }
             CompletableFuture<Void> enough =
                     CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new));
             if (!procedure.aggregator().needsAllNodes()) {
@@ -253,6 +259,25 @@ public final class NodeCalls implements ClusterProtocol {
             return enough.handleAsync(
                     (all, failure) -> merge(collect(answers), onPartial),
                     Thread::startVirtualThread);
+        }
+
+        /**
+         * Charges this node's result while it waits for the others, whose channels charge theirs.
+         * It counts twice, because the merged result copies it.
+         */
+        private Payload hold(Payload result) {
+            DecodeBudget budget =
+                    NodeMemory.SHARED
+                            .realm(call.caller().realm())
+                            .openDecodeBudget("a management result", Long.MAX_VALUE);
+            try {
+                budget.charge(2 * DecodeBudget.sizeOf(result.values().args()));
+                return result;
+            } catch (DecodeLimitException e) {
+                throw WampException.of(e);
+            } finally {
+                done.thenRun(budget::close);
+            }
         }
 
         private NodeResults collect(Map<String, CompletableFuture<Payload>> answers) {

@@ -3,6 +3,7 @@ package io.patchbay.management.wamp;
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
@@ -22,6 +23,8 @@ import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.disk.CopyLifecycle;
 import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.memory.MemoryBudget;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -50,6 +53,7 @@ import java.util.stream.Stream;
 /** Calls n1, which is connected to n2. The member n3 is unreachable. */
 @Timeout(60)
 class NodeCallsTest {
+    private static final int LARGE_BYTES = 1 << 20;
 
     private final DedicatedEventLoop loop = new DedicatedEventLoop("test");
     private final Session caller =
@@ -97,6 +101,10 @@ class NodeCallsTest {
                         .onEveryNode(NodeAggregator.ROWS)
                         .returns(Schema.ANY)
                         .answers(call -> List.of(Map.of("state", "complete"))),
+                onMaster("large", "List much")
+                        .onEveryNode(NodeAggregator.ROWS)
+                        .returns(Schema.ANY)
+                        .answers(call -> "x".repeat(LARGE_BYTES)),
                 onMaster("find", "Find")
                         .onEveryNode(NodeAggregator.FIRST)
                         .returns(Schema.ANY)
@@ -174,6 +182,20 @@ class NodeCallsTest {
                     .contains("the data is in use on n2");
             assertThat(segment).exists();
         }
+    }
+
+    @Test
+    void chargesLocalResultWhileAnotherNodeIsSlow() {
+        MemoryBudget memory = NodeMemory.SHARED.realm(caller.realm());
+        long before = memory.used();
+        channel.freeze();
+
+        CompletableFuture<Payload> result = call("large", "*");
+
+        await().until(() -> memory.used() > before + LARGE_BYTES);
+        channel.unfreeze();
+        result.join();
+        await().until(() -> memory.used() < before + LARGE_BYTES);
     }
 
     @Test
