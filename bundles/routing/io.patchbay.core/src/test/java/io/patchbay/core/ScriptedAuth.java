@@ -34,7 +34,11 @@ public record ScriptedAuth(
 
     /** Returns a method that accepts every client as the given user. */
     public static ScriptedAuth accepting(String authid, String role) {
-        var identity = new Identity(authid, role, "test", "test", Dict.EMPTY);
+        return acceptingAs(new Identity(authid, role, "test", "test", Dict.EMPTY));
+    }
+
+    /** Returns a method that accepts every client with the given identity. */
+    public static ScriptedAuth acceptingAs(Identity identity) {
         CompletionStage<AuthOutcome> accepted =
                 CompletableFuture.completedStage(new AuthOutcome.Accepted(identity));
         return new ScriptedAuth(() -> accepted, signature -> accepted);

@@ -50,7 +50,7 @@ final class Testaments {
     /** How long an unreachable node has to reconnect before its testaments are published. */
     private static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
 
-    /** The estimated size of a replica's surrogate session. */
+    /** The estimated size of a replica's surrogate session, without its identity. */
     private static final int REPLICA_BYTES = 2 * 1024;
 
     private final Realm realm;
@@ -234,7 +234,11 @@ final class Testaments {
             Runnable onComplete) {
         RouterSession session = testaments.session;
         String node = realm.peers().localNodeName();
-        Payload arguments = Payload.of(node, encoded, IdentityCodec.encode(session.identity()));
+        // A removal must stay too small to be charged, so that a full realm cannot refuse it.
+        Payload arguments =
+                encoded.isEmpty()
+                        ? Payload.of(node, encoded)
+                        : Payload.of(node, encoded, IdentityCodec.encode(session.identity()));
         var request = new Message.Call(1, Dict.EMPTY, REPLICATE, arguments);
         backup.query(session, request, response -> session.loop().execute(onComplete));
     }
@@ -251,7 +255,7 @@ final class Testaments {
             RouterSession surrogate = SurrogateSession.open(caller, identity, response -> {});
             var testaments = new SessionTestaments(realm.broker(), surrogate);
             testaments.decode(encoded);
-            long bytes = REPLICA_BYTES + testaments.heapBytes();
+            long bytes = REPLICA_BYTES + RouterSession.sizeOf(identity) + testaments.heapBytes();
             if (replicaMemory.tryReserve(bytes, Use.STATE)) {
                 NodeReplicas ofNode = replicas.computeIfAbsent(node, NodeReplicas::new);
                 ofNode.bySession.put(caller.id(), new Replica(testaments, bytes));

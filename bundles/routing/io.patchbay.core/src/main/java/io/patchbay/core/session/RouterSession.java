@@ -157,7 +157,8 @@ public final class RouterSession implements Session, FlowControlled {
         authorization.refreshPermissions();
     }
 
-    private static long sizeOf(Identity identity) {
+    /** Returns the estimated heap size in bytes of an identity. */
+    public static long sizeOf(Identity identity) {
         long roleBytes = identity.roles().isEmpty() ? 0 : DecodeBudget.sizeOf(identity.roles());
         // A token lists all its roles, even if the session activates only one.
         Authentication verified = identity.authentication();

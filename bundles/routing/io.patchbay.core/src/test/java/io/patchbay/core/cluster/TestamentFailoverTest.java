@@ -2,8 +2,14 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.session.Identity;
+import io.patchbay.core.RouterKit;
+import io.patchbay.core.ScriptedAuth;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 
@@ -13,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** Tests the testaments of sessions whose node fails. */
 class TestamentFailoverTest {
@@ -57,6 +65,38 @@ class TestamentFailoverTest {
         nodes.get(1).advance(PAST_GRACE_PERIOD);
 
         assertAllReceived("detached", "destroyed");
+    }
+
+    @Test
+    void chargesIdentityOfReplicaAndRemovesItFromFullRealm() {
+        Dict authextra = Dict.of("meta", "x".repeat(100_000));
+        nodes.get(0)
+                .addAuthMethod(
+                        "ticket",
+                        ScriptedAuth.acceptingAs(
+                                new Identity("ann", "user", "test", "test", authextra)));
+        TestClient client = nodes.get(0).connect();
+        client.join(RouterKit.REALM, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
+        nodes.settle();
+        List<MemoryBudget> backups =
+                Stream.of(1, 2)
+                        .<MemoryBudget>map(i -> nodes.get(i).realm().policy().memory())
+                        .toList();
+        LongSupplier used = () -> backups.stream().mapToLong(MemoryBudget::used).sum();
+        long before = used.getAsLong();
+
+        client.call("wamp.session.add_testament", TOPIC);
+        client.next(Message.Result.class);
+        assertThat(used.getAsLong()).isGreaterThan(before + 100_000);
+
+        List<MemoryAccount> fillers =
+                backups.stream().map(it -> it.openUnsheddable("the test")).toList();
+        fillers.forEach(account -> account.reserve(backups.getFirst().limit()));
+        client.disconnect();
+        nodes.settle();
+        fillers.forEach(MemoryAccount::close);
+
+        assertThat(used.getAsLong()).isLessThan(before + 100_000);
     }
 
     @Test
