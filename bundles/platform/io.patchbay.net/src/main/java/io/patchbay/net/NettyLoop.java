@@ -3,6 +3,7 @@ package io.patchbay.net;
 import io.netty.channel.EventLoop;
 import io.netty.channel.RecvByteBufAllocator;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 
@@ -137,7 +138,10 @@ public final class NettyLoop implements EventLoopExecutor {
         if (immediate < batch.size()) {
             // After an event for many subscribers, the system calls would block the loop.
             var remainder = new ArrayList<>(batch.subList(immediate, batch.size()));
-            deferredFlushes.addForEach(remainder.iterator(), NettyConnection::flush);
+            // Connections know no realm, and this queue has no other tasks.
+            deferredFlushes.add(
+                    RealmDirectory.MASTER,
+                    IncrementalTaskQueue.forEach(remainder.iterator(), NettyConnection::flush));
         }
         batch.clear();
     }

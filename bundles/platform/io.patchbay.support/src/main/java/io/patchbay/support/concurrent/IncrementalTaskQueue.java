@@ -1,18 +1,28 @@
 package io.patchbay.support.concurrent;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs long tasks on an event loop in short steps, round-robin, so that they do not starve its
- * connections. Confined to the event loop.
+ * Runs long tasks on an event loop in short steps, so that they do not starve its connections.
+ * Confined to the event loop.
+ *
+ * <p>Every task belongs to a realm. The realms share the time equally, however many tasks each has
+ * and however long their steps take. The tasks of one realm run round-robin. Revocations go first,
+ * but get at most half of the time while other tasks wait, because a tenant can cause any number of
+ * them.
  *
  * <p>Netty keeps running tasks for up to a second before it polls for I/O, including those that
  * were added meanwhile. Only a scheduled task is certain to run after the next poll.
@@ -25,9 +35,80 @@ public final class IncrementalTaskQueue {
     private static final long TIME_SLICE_NANOS = Duration.ofMillis(5).toNanos();
 
     private final EventLoopExecutor loop;
-    private final Queue<BooleanSupplier> tasks = new ArrayDeque<>();
+    private final FairTasks revocations = new FairTasks();
+    private final FairTasks others = new FairTasks();
+
+    /** How much more time the revocations have used than the other tasks, while both wait. */
+    private long revocationLeadNanos;
+
     private boolean isRunning;
     private long sliceStart;
+
+    /** The tasks of one realm. */
+    private static final class RealmTasks {
+        final Uri realm;
+        final Queue<BooleanSupplier> steps = new ArrayDeque<>();
+
+        /** The time that the realm has used, counted from that of the others when it arrived. */
+        long usedNanos;
+
+        /** Breaks ties in the order of arrival. */
+        long ticket;
+
+        RealmTasks(Uri realm) {
+            this.realm = realm;
+        }
+    }
+
+    /** Serves the realm that has used the least time (start-time fair queuing). */
+    private final class FairTasks {
+        private final Map<Uri, RealmTasks> byRealm = new HashMap<>();
+        private final Queue<RealmTasks> waiting =
+                new PriorityQueue<>(
+                        Comparator.<RealmTasks>comparingLong(tasks -> tasks.usedNanos)
+                                .thenComparingLong(tasks -> tasks.ticket));
+        private long lastServedUsedNanos;
+        private long nextTicket;
+
+        boolean isEmpty() {
+            return byRealm.isEmpty();
+        }
+
+        void add(Uri realm, BooleanSupplier step) {
+            RealmTasks tasks = byRealm.get(realm);
+            if (tasks == null) {
+                tasks = new RealmTasks(realm);
+                tasks.usedNanos = lastServedUsedNanos;
+                byRealm.put(realm, tasks);
+                enqueue(tasks);
+            }
+            tasks.steps.add(step);
+        }
+
+        private void enqueue(RealmTasks tasks) {
+            tasks.ticket = nextTicket++;
+            waiting.add(tasks);
+        }
+
+        void runStep() {
+            RealmTasks tasks = waiting.remove();
+            lastServedUsedNanos = tasks.usedNanos;
+            BooleanSupplier step = tasks.steps.remove();
+            long start = loop.nanoTime();
+            try {
+                if (step.getAsBoolean()) {
+                    tasks.steps.add(step);
+                }
+            } finally {
+                tasks.usedNanos += loop.nanoTime() - start;
+                if (tasks.steps.isEmpty()) {
+                    byRealm.remove(tasks.realm);
+                } else {
+                    enqueue(tasks);
+                }
+            }
+        }
+    }
 
     public IncrementalTaskQueue(EventLoopExecutor loop) {
         this.loop = loop;
@@ -57,34 +138,46 @@ public final class IncrementalTaskQueue {
     /**
      * Adds a task, which starts after the tasks that the event loop has already queued.
      *
+     * @param realm the realm whose time the task uses; the master realm for work of the node
+     *     itself, such as the cleanup after a lost link
      * @param step performs one short step and returns whether more remain
      */
-    public void add(BooleanSupplier step) {
-        tasks.add(step);
+    public void add(Uri realm, BooleanSupplier step) {
+        others.add(realm, step);
+        start();
+    }
+
+    /** Like {@link #add}, for a task that takes access away from sessions. */
+    public void addRevocation(Uri realm, BooleanSupplier step) {
+        revocations.add(realm, step);
+        start();
+    }
+
+    private void start() {
         if (!isRunning) {
             isRunning = true;
             loop.execute(this::startSlice);
         }
     }
 
-    /** Adds a task that applies an action to all items, in batches. */
-    public <T> void addForEach(Iterator<T> items, Consumer<T> action) {
-        addForEach(items, action, () -> {});
+    /** Returns a task that applies an action to all items, in batches. */
+    public static <T> BooleanSupplier forEach(Iterator<T> items, Consumer<T> action) {
+        return forEach(items, action, () -> {});
     }
 
-    /** Adds a task that applies an action to all items, in batches, and then runs a callback. */
-    public <T> void addForEach(Iterator<T> items, Consumer<T> action, Runnable onComplete) {
-        add(
-                () -> {
-                    for (int i = 0; i < BATCH_SIZE && items.hasNext(); i++) {
-                        action.accept(items.next());
-                    }
-                    if (items.hasNext()) {
-                        return true;
-                    }
-                    onComplete.run();
-                    return false;
-                });
+    /** Returns a task that applies an action to all items, in batches, and then runs a callback. */
+    public static <T> BooleanSupplier forEach(
+            Iterator<T> items, Consumer<T> action, Runnable onComplete) {
+        return () -> {
+            for (int i = 0; i < BATCH_SIZE && items.hasNext(); i++) {
+                action.accept(items.next());
+            }
+            if (items.hasNext()) {
+                return true;
+            }
+            onComplete.run();
+            return false;
+        };
     }
 
     private void startSlice() {
@@ -93,13 +186,16 @@ public final class IncrementalTaskQueue {
     }
 
     private void runNextStep() {
-        BooleanSupplier step = tasks.remove();
+        boolean isContended = !revocations.isEmpty() && !others.isEmpty();
+        boolean isRevocation = isContended ? revocationLeadNanos <= 0 : others.isEmpty();
+        long start = loop.nanoTime();
         try {
-            if (step.getAsBoolean()) {
-                tasks.add(step);
-            }
+            (isRevocation ? revocations : others).runStep();
         } finally {
-            if (tasks.isEmpty()) {
+            long nanos = loop.nanoTime() - start;
+            revocationLeadNanos =
+                    isContended ? revocationLeadNanos + (isRevocation ? nanos : -nanos) : 0;
+            if (revocations.isEmpty() && others.isEmpty()) {
                 isRunning = false;
             } else if (loop.nanoTime() - sliceStart < TIME_SLICE_NANOS) {
                 loop.execute(this::runNextStep);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.testkit.ManualLoop;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
@@ -14,14 +15,17 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 class IncrementalTaskQueueTest {
+    private static final Uri REALM = Uri.of("busy");
+    private static final Uri OTHER_REALM = Uri.of("quiet");
+
     private final ManualLoop loop = new ManualLoop();
     private final IncrementalTaskQueue queue = new IncrementalTaskQueue(loop);
     private final List<String> executed = new ArrayList<>();
 
     @Test
     void interleavesStepsWithEachOtherAndLoopTasks() {
-        queue.add(task("a", 3));
-        queue.add(task("b", 1));
+        queue.add(REALM, task("a", 3));
+        queue.add(REALM, task("b", 1));
         loop.execute(() -> executed.add("other"));
 
         loop.runUntilIdle();
@@ -31,11 +35,12 @@ class IncrementalTaskQueueTest {
 
     @Test
     void runsTasksAddedLater() {
-        queue.add(task("a", 1));
+        queue.add(REALM, task("a", 1));
         loop.runUntilIdle();
         queue.add(
+                REALM,
                 () -> {
-                    queue.add(task("b", 1));
+                    queue.add(REALM, task("b", 1));
                     return false;
                 });
         loop.runUntilIdle();
@@ -46,10 +51,11 @@ class IncrementalTaskQueueTest {
     @Test
     void dropsFailedTaskAndContinuesOthers() {
         queue.add(
+                REALM,
                 () -> {
                     throw new IllegalStateException("out of order");
                 });
-        queue.add(task("a", 2));
+        queue.add(REALM, task("a", 2));
 
         assertThatThrownBy(loop::runUntilIdle).hasMessage("out of order");
         loop.runUntilIdle();
@@ -60,13 +66,61 @@ class IncrementalTaskQueueTest {
     @Test
     void yieldsToIoWhenItsTimeSliceHasEnded() {
         var slow = new IncrementalTaskQueue(new SlowLoop(loop, executed));
-        slow.add(task("a", 4));
+        slow.add(REALM, task("a", 4));
 
         loop.runUntilIdle();
         assertThat(executed).hasSize(3);
 
         loop.advance(Duration.ZERO);
         assertThat(executed).hasSize(4);
+    }
+
+    private IncrementalTaskQueue slowQueue() {
+        return new IncrementalTaskQueue(new SlowLoop(loop, executed));
+    }
+
+    private void runAllSlices() {
+        for (int before = -1; executed.size() > before; loop.advance(Duration.ZERO)) {
+            before = executed.size();
+        }
+    }
+
+    @Test
+    void sharesTimeBetweenRealmsWhateverTheirNumberOfTasks() {
+        IncrementalTaskQueue slow = slowQueue();
+        for (int i = 0; i < 100; i++) {
+            slow.add(REALM, task("a", 1));
+        }
+        slow.add(OTHER_REALM, task("b", 3));
+
+        runAllSlices();
+
+        assertThat(executed).startsWith("a", "b", "a", "b", "a", "b").hasSize(103);
+    }
+
+    @Test
+    void givesRealmWithLongStepsFewerOfThem() {
+        IncrementalTaskQueue slow = slowQueue();
+        BooleanSupplier steps = task("a", 2);
+        slow.add(REALM, () -> executed.addAll(List.of("a", "a")) && steps.getAsBoolean());
+        slow.add(OTHER_REALM, task("b", 3));
+
+        runAllSlices();
+
+        assertThat(String.join("", executed)).isEqualTo("aaabbbaaa");
+    }
+
+    @Test
+    void runsRevocationsFirstButForAtMostHalfOfTheTime() {
+        IncrementalTaskQueue slow = slowQueue();
+        for (int i = 0; i < 3; i++) {
+            slow.add(Uri.of("realm" + i), task("a", 1));
+        }
+        slow.addRevocation(REALM, task("r", 5));
+
+        runAllSlices();
+
+        assertThat(String.join("", executed)).isEqualTo("rarararr");
     }
 
     /** An event loop on which each executed step takes two milliseconds. */

@@ -3,6 +3,7 @@ package io.patchbay.core.broker;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.FanOutQueue;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Uri;
 
 /** The broker's state for one session. Confined to the session's event loop. */
 public final class BrokerSession extends FanOutQueue.Receiver {
@@ -11,6 +12,11 @@ public final class BrokerSession extends FanOutQueue.Receiver {
 
     public BrokerSession(RouterSession session) {
         this.session = session;
+    }
+
+    @Override
+    protected Uri realm() {
+        return session.realm();
     }
 
     public RouterSession session() {

@@ -4,8 +4,11 @@ import io.patchbay.core.runtime.FanOutQueue;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,15 +57,21 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
     }
 
     void visit(LongConsumer visitor, Runnable onComplete) {
+        Uri realm =
+                isEmpty()
+                        ? RealmDirectory.MASTER
+                        : Objects.requireNonNull(subscribers[0]).session.realm();
         // A copy, because a removal reorders the array between two batches.
         Stream<Subscriber> current =
                 Arrays.stream(Arrays.copyOf(subscribers, size)).filter(Objects::nonNull);
         loopState
                 .incrementalTasks()
-                .addForEach(
-                        current.iterator(),
-                        subscriber -> visitor.accept(subscriber.session.id()),
-                        onComplete);
+                .add(
+                        realm,
+                        IncrementalTaskQueue.forEach(
+                                current.iterator(),
+                                subscriber -> visitor.accept(subscriber.session.id()),
+                                onComplete));
     }
 
     /** Iterates from the end, because a removal moves the last subscriber towards the start. */

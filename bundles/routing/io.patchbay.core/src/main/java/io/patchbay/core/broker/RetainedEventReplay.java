@@ -39,8 +39,12 @@ final class RetainedEventReplay {
         if (!subscriber.isReplaying) {
             subscriber.isReplaying = true;
             session.memory().charge(sizeBytes());
-            session.loopState().incrementalTasks().add(this::step);
+            schedule();
         }
+    }
+
+    private void schedule() {
+        session.loopState().incrementalTasks().add(session.realm(), this::step);
     }
 
     /** A waiting replay keeps its subscription reachable after an UNSUBSCRIBE. */
@@ -50,7 +54,7 @@ final class RetainedEventReplay {
 
     /** Processes one batch and returns whether to reschedule the task. */
     private boolean step() {
-        Runnable reschedule = () -> session.loopState().incrementalTasks().add(this::step);
+        Runnable reschedule = this::schedule;
         for (int i = 0; i < BATCH_SIZE; i++) {
             if (!topics.hasNext() || !session.isOpen() || subscriber.isRemoved) {
                 subscriber.isReplaying = false;

@@ -10,6 +10,8 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ResumableChannelHandler;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
@@ -109,15 +111,15 @@ final class PeerChannel implements ResumableChannelHandler {
      *
      * @param batch sends one batch and returns whether more remain
      */
-    void sendInBatches(BooleanSupplier batch) {
+    void sendInBatches(Uri realm, BooleanSupplier batch) {
         BooleanSupplier step =
                 () -> {
                     if (batch.getAsBoolean()) {
-                        flow.whenDrained(() -> sendInBatches(batch));
+                        flow.whenDrained(() -> sendInBatches(realm, batch));
                     }
                     return false;
                 };
-        loopState.incrementalTasks().add(step);
+        loopState.incrementalTasks().add(realm, step);
     }
 
     RouterCounters counters() {
@@ -301,6 +303,9 @@ final class PeerChannel implements ResumableChannelHandler {
         announcedCallers.drain(callers::add);
         loopState
                 .incrementalTasks()
-                .addForEach(callers.iterator(), AnnouncedCaller::removeListener);
+                .add(
+                        RealmDirectory.MASTER,
+                        IncrementalTaskQueue.forEach(
+                                callers.iterator(), AnnouncedCaller::removeListener));
     }
 }

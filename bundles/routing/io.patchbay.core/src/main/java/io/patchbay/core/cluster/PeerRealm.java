@@ -11,6 +11,7 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
@@ -201,9 +202,11 @@ final class PeerRealm implements RemoteDealer {
             Dealer dealer = realm.dealer();
             loopState
                     .incrementalTasks()
-                    .addForEach(
-                            dealer.registry().entries(),
-                            entry -> dealer.registrations().refresh(this, entry));
+                    .add(
+                            realm.uri(),
+                            IncrementalTaskQueue.forEach(
+                                    dealer.registry().entries(),
+                                    entry -> dealer.registrations().refresh(this, entry)));
         }
     }
 

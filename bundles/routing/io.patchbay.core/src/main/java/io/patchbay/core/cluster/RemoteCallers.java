@@ -1,6 +1,8 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.registry.LongMap;
+import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -82,7 +84,10 @@ final class RemoteCallers {
         outages++;
         channel.loopState
                 .incrementalTasks()
-                .addForEach(byId.values().iterator(), this::abortCallsAfterOutage);
+                .add(
+                        RealmDirectory.MASTER,
+                        IncrementalTaskQueue.forEach(
+                                byId.values().iterator(), this::abortCallsAfterOutage));
     }
 
     /** Also precedes each use of a proxy, so that a late batch cannot abort a later call. */
@@ -102,6 +107,9 @@ final class RemoteCallers {
         callers.forEach(caller -> caller.session.memory().discard());
         channel.loopState
                 .incrementalTasks()
-                .addForEach(callers.iterator(), RemoteCallerSession::close);
+                .add(
+                        RealmDirectory.MASTER,
+                        IncrementalTaskQueue.forEach(
+                                callers.iterator(), RemoteCallerSession::close));
     }
 }

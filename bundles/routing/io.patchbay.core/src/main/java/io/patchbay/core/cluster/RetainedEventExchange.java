@@ -219,7 +219,10 @@ final class RetainedEventExchange {
     /** Sends the requested events, followed by the next page of versions. */
     void onFetch(Uri name, List<Uri> topics) {
         Iterator<Uri> remaining = topics.iterator();
+        // The name on the channel includes the realm's generation.
+        Realm requested = channel.protocol.realm(name);
         channel.sendInBatches(
+                requested == null ? name : requested.uri(),
                 () -> {
                     Realm realm = channel.protocol.realm(name);
                     boolean hasMore = realm != null && sendEvents(realm, remaining);

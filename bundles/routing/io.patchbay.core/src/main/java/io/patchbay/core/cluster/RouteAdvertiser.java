@@ -167,6 +167,7 @@ final class RouteAdvertiser {
 
     private void sendEntries(Realm realm, Iterator<? extends RegistryEntry> entries) {
         channel.sendInBatches(
+                realm.uri(),
                 () -> {
                     sendBatch(realm, entries);
                     boolean hasMore = entries.hasNext();

@@ -252,7 +252,11 @@ public final class Realm implements RealmPeers {
                         scanForChangedUsers(scanner);
                     }
                 };
-        scanner.incrementalTasks().addForEach(sessions.values().iterator(), check, repeatIfNeeded);
+        scanner.incrementalTasks()
+                .addRevocation(
+                        uri(),
+                        IncrementalTaskQueue.forEach(
+                                sessions.values().iterator(), check, repeatIfNeeded));
     }
 
     private static void onUserChanged(RealmSession member) {

@@ -62,7 +62,8 @@ final class ReauthorizationTask {
             if (task.hasMore() && task.step(PATTERN_WEIGHT)) {
                 session.loopState()
                         .incrementalTasks()
-                        .add(() -> task.step(IncrementalTaskQueue.BATCH_SIZE));
+                        .addRevocation(
+                                session.realm(), () -> task.step(IncrementalTaskQueue.BATCH_SIZE));
             }
         }
     }

@@ -4,12 +4,15 @@ import static io.patchbay.support.concurrent.IncrementalTaskQueue.BATCH_SIZE;
 
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.HeapSized;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -20,6 +23,8 @@ import java.util.function.Predicate;
  * <p>A session {@linkplain #catchUp catches up} before it is sent any other message and before its
  * subscriptions change. It therefore gets the same messages in the same order as if each event had
  * reached all subscribers at once.
+ *
+ * <p>Each realm has its own order of events, so that it does not wait for those of another.
  */
 public final class FanOutQueue {
     /** Publishers are paused above this fraction of the limit, so that it is rarely reached. */
@@ -28,6 +33,8 @@ public final class FanOutQueue {
     /** A session's position in the queue. */
     public abstract static class Receiver {
         private long nextSequence;
+
+        protected abstract Uri realm();
     }
 
     /** One event for the subscribers of one subscription. */
@@ -57,25 +64,22 @@ public final class FanOutQueue {
 
     private final LoopState loopState;
 
-    private final List<Entry> entries = new ArrayList<>();
+    /** The realms that have a task in the {@link IncrementalTaskQueue}. */
+    private final Map<Uri, RealmEvents> realms = new HashMap<>();
 
     /** Includes the events that are on their way to this event loop. */
     private final AtomicLong submittedBytes = new AtomicLong();
 
     private long queuedBytes;
-    private long firstSequence;
-    private boolean isScheduled;
+    private int queuedEntries;
+
+    /** The number of entries ever added, which no sequence number of a receiver exceeds. */
+    private long addedEntries;
 
     /**
      * An in-process subscriber may publish while it catches up; its entries must stay till then.
      */
     private int catchUpDepth;
-
-    /** Visits the receivers of the first entry. */
-    private @Nullable Iterator<Receiver> sweep;
-
-    /** The number of entries when the sweep started, all of which it delivers to its receivers. */
-    private int sweptEntries;
 
     FanOutQueue(LoopState loopState) {
         this.loopState = loopState;
@@ -115,56 +119,26 @@ public final class FanOutQueue {
     }
 
     private void add(Entry entry) {
-        entries.add(entry);
+        Iterator<Receiver> receivers = entry.fanOut.receivers().iterator();
+        if (!receivers.hasNext()) {
+            release(entry);
+            return;
+        }
+        Uri realm = receivers.next().realm();
+        RealmEvents events = realms.get(realm);
+        if (events == null) {
+            events = new RealmEvents(realm, addedEntries);
+            realms.put(realm, events);
+            loopState.incrementalTasks().add(realm, events::step);
+        }
+        events.entries.add(entry);
+        addedEntries++;
+        queuedEntries++;
         queuedBytes += entry.bytes;
         // Some publishers cannot be paused, and the limit on memory takes precedence over latency.
-        while (queuedBytes > maxBytes() && catchUpDepth == 0) {
-            advance();
+        while (queuedBytes > maxBytes() && catchUpDepth == 0 && !events.entries.isEmpty()) {
+            events.advance();
         }
-        if (!isScheduled) {
-            isScheduled = true;
-            loopState.incrementalTasks().add(this::step);
-        }
-    }
-
-    /** See {@link IncrementalTaskQueue#add}. */
-    private boolean step() {
-        int work = 0;
-        while (work < BATCH_SIZE && !entries.isEmpty()) {
-            work += Math.max(1, advance());
-        }
-        isScheduled = !entries.isEmpty();
-        return isScheduled;
-    }
-
-    /**
-     * Serves the next receiver of the first entry, or removes that entry. A receiver gets all its
-     * events together, so that they take one write. Returns the number of events examined.
-     */
-    private int advance() {
-        Entry first = entries.getFirst();
-        if (!first.isDelivered) {
-            if (sweep == null) {
-                sweep = first.fanOut.receivers().iterator();
-                sweptEntries = entries.size();
-            }
-            if (sweep.hasNext()) {
-                return catchUp(sweep.next());
-            }
-            sweep = null;
-            for (Entry entry : entries.subList(0, sweptEntries)) {
-                entry.isDelivered |= entry.fanOut.receivers() == first.fanOut.receivers();
-            }
-        }
-        removeFirst();
-        return 0;
-    }
-
-    private void removeFirst() {
-        Entry first = entries.removeFirst();
-        firstSequence++;
-        queuedBytes -= first.bytes;
-        release(first);
     }
 
     private void release(Entry entry) {
@@ -175,23 +149,92 @@ public final class FanOutQueue {
     }
 
     public boolean isEmpty() {
-        return entries.isEmpty();
+        return queuedEntries == 0;
     }
 
-    /** Sends a receiver its queued events, and returns the number of events examined. */
-    public int catchUp(Receiver receiver) {
-        int count = 0;
-        catchUpDepth++;
-        for (int index = indexOf(receiver); index < entries.size(); index = indexOf(receiver)) {
-            receiver.nextSequence = firstSequence + index + 1;
-            entries.get(index).fanOut.deliverTo(receiver);
-            count++;
+    /** Sends a receiver its queued events. */
+    public void catchUp(Receiver receiver) {
+        RealmEvents events = realms.get(receiver.realm());
+        if (events != null) {
+            events.catchUp(receiver);
         }
-        catchUpDepth--;
-        return count;
     }
 
-    private int indexOf(Receiver receiver) {
-        return (int) Math.max(0, receiver.nextSequence - firstSequence);
+    /** The queued events of one realm. */
+    private final class RealmEvents {
+        private final Uri realm;
+        private final List<Entry> entries = new ArrayList<>();
+        private long firstSequence;
+
+        /** Visits the receivers of the first entry. */
+        private @Nullable Iterator<Receiver> sweep;
+
+        /** The number of entries when the sweep started, all of which it delivers. */
+        private int sweptEntries;
+
+        RealmEvents(Uri realm, long firstSequence) {
+            this.realm = realm;
+            this.firstSequence = firstSequence;
+        }
+
+        /** See {@link IncrementalTaskQueue#add}. */
+        boolean step() {
+            int work = 0;
+            while (work < BATCH_SIZE && !entries.isEmpty()) {
+                work += Math.max(1, advance());
+            }
+            if (entries.isEmpty()) {
+                realms.remove(realm);
+            }
+            return !entries.isEmpty();
+        }
+
+        /**
+         * Serves the next receiver of the first entry, or removes that entry. A receiver gets all
+         * its events together, so that they take one write. Returns the number of events examined.
+         */
+        int advance() {
+            Entry first = entries.getFirst();
+            if (!first.isDelivered) {
+                if (sweep == null) {
+                    sweep = first.fanOut.receivers().iterator();
+                    sweptEntries = entries.size();
+                }
+                if (sweep.hasNext()) {
+                    return catchUp(sweep.next());
+                }
+                sweep = null;
+                for (Entry entry : entries.subList(0, sweptEntries)) {
+                    entry.isDelivered |= entry.fanOut.receivers() == first.fanOut.receivers();
+                }
+            }
+            removeFirst();
+            return 0;
+        }
+
+        private void removeFirst() {
+            Entry first = entries.removeFirst();
+            firstSequence++;
+            queuedEntries--;
+            queuedBytes -= first.bytes;
+            release(first);
+        }
+
+        /** Returns the number of events examined. */
+        int catchUp(Receiver receiver) {
+            int count = 0;
+            catchUpDepth++;
+            for (int index = indexOf(receiver); index < entries.size(); index = indexOf(receiver)) {
+                receiver.nextSequence = firstSequence + index + 1;
+                entries.get(index).fanOut.deliverTo(receiver);
+                count++;
+            }
+            catchUpDepth--;
+            return count;
+        }
+
+        private int indexOf(Receiver receiver) {
+            return (int) Math.max(0, receiver.nextSequence - firstSequence);
+        }
     }
 }

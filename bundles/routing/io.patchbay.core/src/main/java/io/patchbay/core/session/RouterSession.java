@@ -14,6 +14,7 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.SessionCounters;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.log.LogFields;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
@@ -322,7 +323,7 @@ public final class RouterSession implements Session, FlowControlled {
     public void runIncrementally(BooleanSupplier step) {
         if (step.getAsBoolean()) {
             Runnable resume = suspend();
-            loopState.incrementalTasks().add(() -> runStep(step, resume));
+            loopState.incrementalTasks().add(realm(), () -> runStep(step, resume));
         }
     }
 
@@ -465,7 +466,12 @@ public final class RouterSession implements Session, FlowControlled {
         }
         var all = new ArrayList<T>(entries.size());
         entries.drain(all::add);
-        loopState.incrementalTasks().addForEach(all.iterator(), cleanup, memory.account().retain());
+        loopState
+                .incrementalTasks()
+                .add(
+                        realm(),
+                        IncrementalTaskQueue.forEach(
+                                all.iterator(), cleanup, memory.account().retain()));
     }
 
     /** Runs a close listener, catching exceptions so that the remaining listeners still run. */

@@ -58,6 +58,29 @@ class LargeFanOutTest {
     }
 
     @Test
+    void doesNotQueueEventBehindThoseOfAnotherRealm() {
+        String realm = RouterKit.OPEN_REALM.strip().replaceAll("^\\[|]$", "");
+        kit.realms(List.of(realm, realm.replace(RouterKit.REALM, "quiet")).toString());
+        var quiet = new ArrayList<TestClient>();
+        for (int i = 0; i < subscribers.size(); i++) {
+            quiet.add(kit.connect());
+            quiet.getLast().join("quiet");
+            quiet.getLast().subscribe(TOPIC);
+        }
+        for (int i = 0; i < 20; i++) {
+            publisher.publish(TOPIC, i);
+        }
+        quiet.removeLast().publish(TOPIC, "first");
+
+        while (!quiet.isEmpty()) {
+            assertThat(kit.loop(0).step()).isTrue();
+            quiet.removeIf(client -> client.connection().pollSent() != null);
+        }
+
+        assertThat(subscribers).anyMatch(client -> client.connection().pollSent() == null);
+    }
+
+    @Test
     void noOtherMessageOrChangeOvertakesAnEvent() {
         TestClient ofSmallTopic = subscribers.get(0);
         ofSmallTopic.subscribe("small");
