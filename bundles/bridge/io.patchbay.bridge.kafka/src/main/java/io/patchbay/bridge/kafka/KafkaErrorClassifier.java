@@ -6,6 +6,7 @@ import io.patchbay.api.outbound.OutboundException;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -54,6 +55,7 @@ final class KafkaErrorClassifier {
         return cause instanceof RecordTooLargeException
                 || cause instanceof RecordBatchTooLargeException
                 || cause instanceof InvalidTopicException
+                || cause instanceof InvalidTimestampException
                 || cause instanceof InvalidRecordException
                 || cause instanceof SerializationException
                 || cause instanceof UnsupportedForMessageFormatException;

@@ -139,6 +139,17 @@ class KafkaConnectorIT {
     }
 
     @Test
+    void rejectsRecordThatIsTooOldForItsTopic() throws Exception {
+        String topic =
+                KafkaFixture.createTopic(1, Map.of("message.timestamp.before.max.ms", "3600000"));
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            assertThat(rejectionCause(send(sink, KafkaFixture.record(topic, "k", "x"))))
+                    .contains("InvalidTimestamp");
+        }
+    }
+
+    @Test
     void rejectsInvalidRecordsAndContinues() throws Exception {
         String topic = KafkaFixture.createTopic(2);
         try (BrokerConnection connection = KafkaFixture.connect();

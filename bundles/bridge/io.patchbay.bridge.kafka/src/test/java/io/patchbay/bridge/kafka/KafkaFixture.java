@@ -55,12 +55,14 @@ final class KafkaFixture {
 
     /** Creates a topic with the given number of partitions and returns its name. */
     static String createTopic(int partitions) throws Exception {
+        return createTopic(partitions, Map.of());
+    }
+
+    static String createTopic(int partitions, Map<String, String> config) throws Exception {
         String name = "topic-" + TOPIC_COUNTER.incrementAndGet();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", BROKER.plainEndpoint()))) {
-            admin.createTopics(
-                            List.of(new NewTopic(name, Optional.of(partitions), Optional.empty())))
-                    .all()
-                    .get();
+            var topic = new NewTopic(name, Optional.of(partitions), Optional.empty());
+            admin.createTopics(List.of(topic.configs(config))).all().get();
         }
         return name;
     }
