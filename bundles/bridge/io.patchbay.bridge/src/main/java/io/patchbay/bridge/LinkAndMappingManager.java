@@ -410,15 +410,13 @@ final class LinkAndMappingManager implements AutoCloseable {
                     }
                 });
         obsolete.forEach(RunningMapping::beforeStop);
+        mappings.keySet().retainAll(mappingSpecs.keySet());
+        // Each may wait seconds for its destination, and none restarts before all have stopped.
+        closeConcurrently(obsolete, RunningMapping::close);
         for (RunningMapping mapping : obsolete) {
             formerQueueErrors.remove(mapping.spec().name());
-            if (mappingSpecs.containsKey(mapping.spec().name())) {
-                mapping.close();
-                if (hasStaleData(mapping)) {
-                    deleteFilesIfEmpty(mapping);
-                }
-            } else {
-                removeMapping(mapping.spec().name());
+            if (!mappingSpecs.containsKey(mapping.spec().name()) || hasStaleData(mapping)) {
+                deleteFilesIfEmpty(mapping);
             }
         }
     }
@@ -619,15 +617,6 @@ final class LinkAndMappingManager implements AutoCloseable {
                         : Optional.empty();
         return transferred.orElseGet(
                 () -> new MappingSubscription(spec.name(), match, context.taps(), stats));
-    }
-
-    private void removeMapping(String name) {
-        RunningMapping removed = mappings.remove(name);
-        if (removed == null) {
-            return;
-        }
-        removed.close();
-        deleteFilesIfEmpty(removed);
     }
 
     /** Deletes the journals of a closed mapping, unless they have events that must be detached. */

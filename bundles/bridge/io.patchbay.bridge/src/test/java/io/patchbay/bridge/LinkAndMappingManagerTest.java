@@ -56,10 +56,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -226,6 +228,35 @@ class LinkAndMappingManagerTest {
         assertThat(awaitRecords(99))
                 .isEqualTo(IntStream.rangeClosed(2, 100).mapToObj(i -> "new " + i).toList());
         assertThat(received).isEmpty();
+    }
+
+    @Test
+    void stopsUpdatedMappingsConcurrently() throws Exception {
+        apply(ordersMapping("exact", TOPIC, "old "), copy(ordersMapping("exact", TOPIC, "old ")));
+        realm.publish(TOPIC, 1).join();
+        assertThat(awaitRecords(2)).containsOnly("old 1");
+        var closing = new CyclicBarrier(2);
+        var overlaps = new AtomicInteger();
+        onSinkClose =
+                () -> {
+                    try {
+                        closing.await();
+                        overlaps.incrementAndGet();
+                    } catch (InterruptedException | BrokenBarrierException e) {
+                        // The mapping has abandoned the call.
+                    }
+                };
+
+        apply(ordersMapping("exact", TOPIC, "new "), copy(ordersMapping("exact", TOPIC, "new ")));
+        onSinkClose = () -> {};
+
+        assertThat(overlaps).hasValue(2);
+    }
+
+    private static MappingSpec copy(MappingSpec original) throws Exception {
+        var json = new HashMap<>(original.json());
+        json.put("name", "copy");
+        return MappingSpec.read(json);
     }
 
     @Test
