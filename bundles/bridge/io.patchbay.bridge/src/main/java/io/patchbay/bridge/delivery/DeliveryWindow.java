@@ -723,6 +723,11 @@ public final class DeliveryWindow<T> {
         return !ready.isEmpty();
     }
 
+    /** Returns whether the last result of any key was a failure. */
+    public boolean hasStuckRecords() {
+        return !stuck.isEmpty();
+    }
+
     /** Ends retries, probes and evictions, because the mapping is stopping. */
     public void stopRetries() {
         isStopping = true;

@@ -108,6 +108,18 @@ final class InboundBuffer {
         signalSource();
     }
 
+    /** Resumes the source without waiting for the buffer to drain to half of its limit. */
+    void resumeIfBelowLimit() {
+        synchronized (this) {
+            if (!isFull || memory.bytes() - reservedBytes >= memory.capacity(MAX_BYTES)) {
+                return;
+            }
+            isFull = false;
+        }
+        notifyAvailable();
+        signalSource();
+    }
+
     private void charge(long bytes) {
         memory.add(bytes);
         long highWaterMark = memory.capacity(MAX_BYTES);

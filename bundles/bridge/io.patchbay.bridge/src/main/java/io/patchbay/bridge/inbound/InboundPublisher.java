@@ -303,6 +303,9 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         }
         boolean isBusy = processCompletions() | sendBatch();
         storeDeadLetters();
+        if (window.hasStuckRecords()) {
+            buffer.resumeIfBelowLimit(); // they may keep it more than half full indefinitely
+        }
         isAwaitingResults = window.inFlight() > 0;
         PendingRecord oldest = window.oldest();
         oldestTimestamp =

@@ -28,6 +28,7 @@ import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.ValueReader;
 
 import org.junit.jupiter.api.AfterEach;
@@ -320,6 +321,30 @@ class InboundPublisherTest {
         }
         await().atMost(TIMEOUT).until(() -> NodeMemory.SHARED.bridges().used() <= before);
         assertThat(publisher.isFull()).isFalse();
+    }
+
+    @Test
+    void resumesSourceWhileStuckRecordsLeaveRoomInBuffer() throws Exception {
+        open(CALL);
+        String value = '"' + "x".repeat((int) (InboundBuffer.MAX_BYTES / 20)) + '"';
+        for (int i = 0; i < 15; i++) {
+            accept("absent", value);
+        }
+        FakeRealm.Publication stuck = next();
+        while (!publisher.isFull()) {
+            accept("present", value);
+        }
+        for (int left = publisher.pendingCount() - 15; left > 0; left--) {
+            route(null);
+        }
+        await().atMost(TIMEOUT).until(() -> publisher.pendingCount() == 15);
+        assertThat(publisher.isFull()).isTrue();
+
+        stuck.result()
+                .completeExceptionally(
+                        new WampException(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY));
+
+        await().atMost(TIMEOUT).until(() -> !publisher.isFull());
     }
 
     @Test
