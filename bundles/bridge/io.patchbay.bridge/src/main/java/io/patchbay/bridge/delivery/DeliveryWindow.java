@@ -261,6 +261,7 @@ public final class DeliveryWindow<T> {
         delivery.isRetry = isStuck(queue);
         queue.waiting.remove(delivery.sequence);
         queue.inFlight++;
+        queue.lastSentNanos = now;
         model.onSend(delivery.history);
         pacer.onSend(delivery, now);
         markIfReady(queue);
@@ -329,6 +330,7 @@ public final class DeliveryWindow<T> {
                         isUrgent(delivery),
                         queue.faultyRecords,
                         stuck.size());
+        queue.hasHung = context.hasHung() && !isOverload;
         stats.recordError(failure.cause());
         if (delivery.isProbe) {
             queue.isHalted = true;
@@ -443,6 +445,24 @@ public final class DeliveryWindow<T> {
         queue.nextProbe = null;
         deadLetter(queue.waiting.pollFirstEntry().getValue());
         resume(queue);
+    }
+
+    /** One eviction per attempt cannot keep up with the source if each attempt times out. */
+    private void evictBehindHangingAttempt(KeyQueue<T> queue, long now) {
+        if (!queue.hasHung || queue.inFlight == 0 || now - queue.lastSentNanos < HANG_NANOS) {
+            return;
+        }
+        while (!queue.waiting.isEmpty() && mustEvict(queue, now)) {
+            Delivery<T> oldest = queue.waiting.pollFirstEntry().getValue();
+            if (oldest == queue.acceptedProbe) {
+                queue.acceptedProbe = null;
+            }
+            finish(oldest);
+            owner.onDeadLetter(oldest.record, "waited behind a failed record: " + stuck.get(queue));
+            if (stuckRecords <= owner.maxWaitingRecords()) {
+                return; // the buffer stays full until the dead letter is stored
+            }
+        }
     }
 
     private void finish(Delivery<T> delivery) {
@@ -590,6 +610,7 @@ public final class DeliveryWindow<T> {
         nextReviewNanos = now + REVIEW_NANOS * (1 + stuck.size() / 1000);
         for (KeyQueue<T> queue : List.copyOf(stuck.keySet())) {
             if (!queue.isScheduled) {
+                evictBehindHangingAttempt(queue, now);
                 continue;
             }
             Delivery<T> head = queue.head();

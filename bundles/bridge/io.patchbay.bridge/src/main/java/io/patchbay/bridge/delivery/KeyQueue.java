@@ -25,6 +25,10 @@ final class KeyQueue<T> {
     boolean isScheduled;
     long retryAtNanos;
     long stuckSinceNanos;
+    long lastSentNanos;
+
+    /** Whether the last failure was a long timeout that overload does not explain. */
+    boolean hasHung;
 
     /** The records in a row that were found to be at fault without having been rejected. */
     int faultyRecords;

@@ -333,6 +333,28 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
+    void deadLettersRecordsBehindHangingAttemptIfSourceCannotWait() {
+        open(2, 0);
+        maxWaiting = 10;
+        latency = record -> record % 2 == 0 ? 2 * TIMEOUT : MILLI;
+        run(20, 70);
+        assertThat(deadLetters).isEmpty();
+        run(180, 2);
+        assertThat(deadLetters).hasSize(90).allMatch(record -> record % 2 == 0);
+        assertThat(delivered).hasSize(100);
+    }
+
+    @Test
+    void keepsBacklogOfSlowReceiverThatFailsOnceIfSourceCannotWait() {
+        open(1, 0);
+        maxWaiting = 10;
+        latency = record -> 5000 * MILLI;
+        failWith(Kind.UNAVAILABLE, record -> attempts == 0);
+        run(20, 200);
+        assertThat(delivered).hasSize(20);
+    }
+
+    @Test
     void evictsTheOldestWaitingRecordInsteadOfOneThatFailedOnce() {
         open(UNIQUE, 0);
         maxWaiting = 10;
