@@ -94,6 +94,8 @@ class LinkAndMappingManagerTest {
 
     private volatile Runnable onSinkClose = () -> {};
 
+    private volatile int maxConcurrentSends;
+
     private LinkAndMappingManager bridges;
 
     @BeforeEach
@@ -141,6 +143,11 @@ class LinkAndMappingManagerTest {
                 public Sink sink(String mapping, ConfigReader options) {
                     sinkNames.add(mapping);
                     return new ListSink();
+                }
+
+                @Override
+                public int maxConcurrentSends() {
+                    return maxConcurrentSends;
                 }
 
                 @Override
@@ -251,6 +258,49 @@ class LinkAndMappingManagerTest {
         onSinkClose = () -> {};
 
         assertThat(overlaps).hasValue(2);
+    }
+
+    @Test
+    void leavesConnectionsToOtherMappingsWhileRequestsHang() throws Exception {
+        maxConcurrentSends = 4;
+        sendResult = new CompletableFuture<>();
+        var keyed = new HashMap<>(ordersMapping("exact", "com.example.keyed", "").json());
+        keyed.put("name", "keyed");
+        keyed.put(
+                "action",
+                Map.of(
+                        "key",
+                        "{{event.args |> head}}",
+                        "value",
+                        "hangs",
+                        "options",
+                        Map.of("encoding", "string")));
+        apply(MappingSpec.read(keyed), ordersMapping("exact", TOPIC, "ok "));
+        for (int i = 0; i < 10; i++) {
+            realm.publish("com.example.keyed", i).join();
+        }
+        assertThat(awaitRecords(3)).allMatch(payload -> payload.contains("hangs"));
+
+        realm.publish(TOPIC, 1).join();
+
+        assertThat(awaitRecords(1)).containsExactly("ok 1");
+        sendResult.complete(SendResult.ACCEPTED);
+        assertThat(awaitRecords(7)).allMatch(payload -> payload.contains("hangs"));
+        assertThat(bridges.mappings()).allMatch(mapping -> mapping.stats.retried.sum() == 0);
+    }
+
+    @Test
+    void freesConnectionOfStoppedMappingWhoseRequestHangs() throws Exception {
+        maxConcurrentSends = 1;
+        sendResult = new CompletableFuture<>();
+        apply(ordersMapping("exact", TOPIC, "old "));
+        realm.publish(TOPIC, 1).join();
+        assertThat(awaitRecords(1)).containsExactly("old 1");
+
+        apply(ordersMapping("exact", TOPIC, "new "));
+
+        assertThat(awaitRecords(1)).containsExactly("new 1");
+        sendResult.complete(SendResult.ACCEPTED);
     }
 
     private static MappingSpec copy(MappingSpec original) throws Exception {

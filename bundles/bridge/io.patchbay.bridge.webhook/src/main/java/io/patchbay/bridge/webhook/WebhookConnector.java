@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 
 /** The {@code http} connector, which sends each event as an HTTP request. */
 @Component(property = BridgeConnector.NAME + "=http")
@@ -67,12 +66,7 @@ public final class WebhookConnector implements BridgeConnector {
     public BrokerConnection open(String name, ConfigReader reader) {
         var settings = SettingsBinder.bind(WebhookSettings.class, reader);
         OutboundClient client = outbound.open("link " + name, settings.connection());
-        return new Link(
-                settings,
-                UrlBuilder.of(settings.url()),
-                client,
-                new Semaphore(settings.connections(), true),
-                new Pause());
+        return new Link(settings, UrlBuilder.of(settings.url()), client, new Pause());
     }
 
     /** Sends HEAD. Receivers often support only POST, so most statuses prove nothing else. */
@@ -97,20 +91,19 @@ public final class WebhookConnector implements BridgeConnector {
     /**
      * What the mappings of a link share.
      *
-     * @param permits limits the number of concurrent requests
      * @param throttle the pause that the server has asked for
      */
-    record Link(
-            WebhookSettings settings,
-            UrlBuilder url,
-            OutboundClient client,
-            Semaphore permits,
-            Pause throttle)
+    record Link(WebhookSettings settings, UrlBuilder url, OutboundClient client, Pause throttle)
             implements BrokerConnection {
         @Override
         public Sink sink(String mapping, ConfigReader options) {
             var sink = SettingsBinder.bind(WebhookSettings.SinkOptions.class, options);
             return new WebhookSink(this, sink.method().orElse(settings.method()));
+        }
+
+        @Override
+        public int maxConcurrentSends() {
+            return settings.connections();
         }
 
         @Override

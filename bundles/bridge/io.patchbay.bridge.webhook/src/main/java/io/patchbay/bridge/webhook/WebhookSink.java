@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 import javax.crypto.Mac;
 
@@ -47,6 +49,7 @@ final class WebhookSink implements Sink {
 
     private final WebhookConnector.Link link;
     private final String method;
+    private final Set<CompletableFuture<HttpResponse>> requests = ConcurrentHashMap.newKeySet();
 
     WebhookSink(WebhookConnector.Link link, String method) {
         this.link = link;
@@ -55,16 +58,14 @@ final class WebhookSink implements Sink {
 
     @Override
     public CompletionStage<SendResult> send(BridgeRecord record) {
-        link.permits().acquireUninterruptibly();
-        CompletionStage<SendResult> result = completedStage(SendResult.retry("not sent"));
-        try {
-            // A response may have started a pause while this thread waited for the permit.
-            Optional<SendResult> paused = link.throttle().remaining().map(WebhookSink::throttled);
-            result = paused.isPresent() ? completedStage(paused.get()) : exchange(record);
-            return result;
-        } finally {
-            result.whenComplete((done, failure) -> link.permits().release());
-        }
+        Optional<SendResult> paused = link.throttle().remaining().map(WebhookSink::throttled);
+        return paused.isPresent() ? completedStage(paused.get()) : exchange(record);
+    }
+
+    /** Aborts the requests, because the bridge passes their connections on to other sinks. */
+    @Override
+    public void close() {
+        requests.forEach(request -> request.cancel(true));
     }
 
     private static SendResult throttled(Pause.Remaining pause) {
@@ -73,11 +74,14 @@ final class WebhookSink implements Sink {
 
     private CompletionStage<SendResult> exchange(BridgeRecord record) {
         try {
-            return link.client()
-                    .sendDiscardingBody(toRequest(record))
-                    .handle(
-                            (response, failure) ->
-                                    failure == null ? toResult(response) : toFailure(failure));
+            CompletableFuture<HttpResponse> request =
+                    link.client().sendDiscardingBody(toRequest(record));
+            requests.add(request);
+            return request.handle(
+                    (response, failure) -> {
+                        requests.remove(request);
+                        return failure == null ? toResult(response) : toFailure(failure);
+                    });
         } catch (IllegalArgumentException e) {
             return completedStage(
                     SendResult.rejected("cannot build the webhook request: " + e.getMessage()));

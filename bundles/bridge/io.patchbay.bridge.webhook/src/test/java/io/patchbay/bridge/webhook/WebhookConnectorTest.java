@@ -288,6 +288,29 @@ class WebhookConnectorTest {
     }
 
     @Test
+    @Timeout(20)
+    void abortsRequestsOfClosedSink() throws Exception {
+        try (var listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            String url = "http://127.0.0.1:" + listener.getLocalPort();
+            var settings = ConfigReader.of(Map.of("url", url, "timeout", "1h", "connections", 3));
+            try (BrokerConnection connection = connector.open("shop", settings)) {
+                assertThat(connection.maxConcurrentSends()).isEqualTo(3);
+                Sink sink = connection.sink("test", ConfigReader.of(Map.of()));
+                var result = sink.send(record("orders")).toCompletableFuture();
+                try (Socket client = listener.accept()) {
+                    client.setSoTimeout(20_000);
+                    assertThat(client.getInputStream().read()).isEqualTo('P');
+
+                    sink.close();
+
+                    client.getInputStream().readAllBytes();
+                }
+                assertThat(kind(result.get())).isNotEqualTo("ACCEPTED");
+            }
+        }
+    }
+
+    @Test
     void rejectsDotSegmentAndInjectedHeader() throws Exception {
         assertThat(kind(send(record("a/../b")))).isEqualTo("REJECTED");
         assertThat(kind(send(record("a", RecordHeader.of("x", "1\r\ny: 2")))))

@@ -71,6 +71,14 @@ public final class DeliveryWindow<T> {
         /** Returns whether memory allows no further record. */
         boolean isBufferFull();
 
+        /**
+         * Returns whether an attempt that is due may start. After a refusal, the owner must call
+         * {@link DeliveryWindow#next} again once it may.
+         */
+        default boolean tryReserveSlot() {
+            return true;
+        }
+
         /** Returns whether the records behind the window will soon be refused. */
         default boolean isQueueFilling() {
             return false;
@@ -147,6 +155,7 @@ public final class DeliveryWindow<T> {
     private long lastSuccessNanos;
     private int roomToMake = 1;
     private boolean wasRetry;
+    private boolean isSlotRefused;
     private boolean isStopping;
     private volatile @Nullable Stall stall;
 
@@ -227,14 +236,20 @@ public final class DeliveryWindow<T> {
         if (now - nextReviewNanos >= 0 && !isStopping) {
             review(now);
         }
+        isSlotRefused = false;
         if (!pacer.hasSlot() || pacer.delayNanos(now) > 0) {
             return null;
         }
         while (!ready.isEmpty() && !ready.element().canSend()) {
             ready.remove().isReady = false;
         }
+        boolean isRetryDue = retryDelayNanos(now) <= 0;
+        if ((isRetryDue || !ready.isEmpty()) && !owner.tryReserveSlot()) {
+            isSlotRefused = true;
+            return null;
+        }
         // Retries and first attempts take turns, so that neither starves the other.
-        wasRetry = retryDelayNanos(now) <= 0 && (!wasRetry || ready.isEmpty());
+        wasRetry = isRetryDue && (!wasRetry || ready.isEmpty());
         if (wasRetry) {
             KeyQueue<T> queue = schedule.removeFirst();
             queue.isScheduled = false;
@@ -284,7 +299,7 @@ public final class DeliveryWindow<T> {
         long now = clock.getAsLong();
         long limit = stuck.isEmpty() ? IDLE_NANOS : REVIEW_NANOS;
         long due = Math.max(pacer.delayNanos(now), ready.isEmpty() ? retryDelayNanos(now) : 0);
-        return pacer.hasSlot() ? Math.min(limit, due) : limit;
+        return pacer.hasSlot() && !isSlotRefused ? Math.min(limit, due) : limit;
     }
 
     /** Ends an attempt that the destination has accepted. */

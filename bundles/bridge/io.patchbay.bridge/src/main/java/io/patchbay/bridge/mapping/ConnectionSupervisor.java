@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -51,7 +52,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
     /** The tasks that use the connection. */
     private final Set<SerialTask> leases = new HashSet<>();
 
-    private final Set<Runnable> listeners = new HashSet<>();
+    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
     private @Nullable LinkSpec spec;
     private @Nullable BridgeConnector connector;
@@ -269,7 +270,8 @@ public final class ConnectionSupervisor implements AutoCloseable {
                                 BrokerConnection opened = currentConnector.open(name, settings);
                                 try {
                                     currentSpec.unknownKeys().check(settings);
-                                    return new SupervisedConnection(name, opened, currentExecutor);
+                                    return new SupervisedConnection(
+                                            name, opened, currentExecutor, this::isShared);
                                 } catch (RuntimeException e) {
                                     opened.close();
                                     throw e;
@@ -342,6 +344,11 @@ public final class ConnectionSupervisor implements AutoCloseable {
     /** Adds a listener for when the connection opens or must be released. It must not block. */
     synchronized void addListener(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /** Returns whether several mappings use the link. Each has one listener, even while idle. */
+    private boolean isShared() {
+        return listeners.size() > 1;
     }
 
     synchronized void removeListener(Runnable listener) {

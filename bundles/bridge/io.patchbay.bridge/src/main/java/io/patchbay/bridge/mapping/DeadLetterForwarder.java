@@ -112,6 +112,9 @@ final class DeadLetterForwarder implements AutoCloseable {
         try {
             if (!mapping.deadLetters.hasEntryAfter(position)) {
                 turn.stopWaiting();
+                if (openSink != null) {
+                    openSink.slots().cancel();
+                }
                 currentError = "";
                 return SerialTask.UNTIL_WOKEN;
             }
@@ -119,10 +122,15 @@ final class DeadLetterForwarder implements AutoCloseable {
                 String name = mapping.sinkName() + "-dead-letters";
                 openSink =
                         connection.openSink(
-                                mapping, "dead-letters", name, ConfigReader.of(Map.of()));
+                                mapping, "dead-letters", name, ConfigReader.of(Map.of()), listener);
             }
-            boolean hasForwarded =
-                    forwardBatch(openSink, openSink.supportsPipelining() ? BATCH_SIZE : 1);
+            boolean mayBatch = !openSink.slots().isLimited() && openSink.supportsPipelining();
+            if (!openSink.slots().tryReserve()) {
+                turn.stopWaiting();
+                return SerialTask.UNTIL_WOKEN;
+            }
+            boolean hasForwarded = forwardBatch(openSink, mayBatch ? BATCH_SIZE : 1);
+            openSink.slots().cancel();
             failures = 0;
             currentError = "";
             return hasForwarded ? 0 : TimeUnit.SECONDS.toNanos(1);

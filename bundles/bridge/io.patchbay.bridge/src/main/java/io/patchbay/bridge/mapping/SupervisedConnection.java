@@ -7,6 +7,7 @@ import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.SendSlots;
 import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
@@ -38,6 +39,7 @@ public final class SupervisedConnection implements BrokerConnection {
     private final ConnectorExecutor statusExecutor;
     private final Map<String, Object> context;
     private final boolean hasUrlTopics;
+    private final SendSlots slots;
 
     /** Retries reuse an executor, so that they do not each leave a stuck thread behind. */
     private final ConcurrentNavigableMap<String, ConnectorExecutor> executors =
@@ -46,12 +48,17 @@ public final class SupervisedConnection implements BrokerConnection {
     private final Map<Uri, String> topics = new ConcurrentHashMap<>();
 
     /** Must be called on the link's executor, because it calls the connection. */
-    SupervisedConnection(String link, BrokerConnection connection, ConnectorExecutor linkExecutor) {
+    SupervisedConnection(
+            String link,
+            BrokerConnection connection,
+            ConnectorExecutor linkExecutor,
+            BooleanSupplier isShared) {
         this.connection = connection;
         this.linkExecutor = linkExecutor;
         this.statusExecutor = executor(link + "-status");
         this.context = connection.context();
         this.hasUrlTopics = connection.hasUrlTopics();
+        this.slots = new SendSlots(connection.maxConcurrentSends(), isShared, System::nanoTime);
     }
 
     private ConnectorExecutor executor(String name) {
@@ -81,15 +88,17 @@ public final class SupervisedConnection implements BrokerConnection {
      * Creates a sink; see {@link BrokerConnection#sink}.
      *
      * @param role distinguishes the sinks of one mapping, each of which has its own executor
+     * @param onSlot see {@link SendSlots#newShare}
      */
     public SupervisedSink openSink(
-            RunningMapping mapping, String role, String name, ConfigReader options)
+            RunningMapping mapping, String role, String name, ConfigReader options, Runnable onSlot)
             throws Exception {
         ConnectorExecutor executor = executor(mapping.spec().name() + "/" + role);
         BooleanSupplier isStopping = () -> !mapping.canUseLink();
         Callable<Sink> open =
                 () -> executor.call("sink", isStopping, () -> connection.sink(name, options));
-        return new SupervisedSink(open, executor, isStopping, newFailureTimer());
+        return new SupervisedSink(
+                open, executor, isStopping, newFailureTimer(), slots.newShare(onSlot));
     }
 
     private FailureTimer newFailureTimer() {

@@ -5,6 +5,7 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.SendSlots;
 import io.patchbay.support.plugin.PluginGuard;
 
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class SupervisedSink implements Sink {
     private final FailureTimer failureTimer;
     private final ConnectorExecutor executor;
     private final BooleanSupplier isStopping;
+    private final SendSlots.Share slots;
 
     /** The results in send order, starting with the oldest outstanding one. */
     private final Queue<CompletableFuture<SendResult>> outstanding = new ArrayDeque<>();
@@ -57,18 +59,26 @@ public final class SupervisedSink implements Sink {
             Callable<Sink> opener,
             ConnectorExecutor executor,
             BooleanSupplier isStopping,
-            FailureTimer failureTimer)
+            FailureTimer failureTimer,
+            SendSlots.Share slots)
             throws Exception {
         this.opener = opener;
         this.failureTimer = failureTimer;
         this.sink = opener.call();
         this.executor = executor;
         this.isStopping = isStopping;
+        this.slots = slots;
+    }
+
+    /** Returns the sink's share of the link, in which a slot must be reserved before each send. */
+    public SendSlots.Share slots() {
+        return slots;
     }
 
     @Override
     public CompletionStage<SendResult> send(BridgeRecord record) {
         var result = new CompletableFuture<SendResult>();
+        slots.use(result);
         if (outstanding.isEmpty()) {
             oldestSinceNanos = System.nanoTime();
         }
@@ -246,6 +256,10 @@ public final class SupervisedSink implements Sink {
 
     @Override
     public void close() {
+        slots.cancel();
         executor.close(sink);
+        // Frees the slots, because a closed sink need not report its results.
+        outstanding.forEach(
+                result -> result.complete(SendResult.unavailable("the sink is closed")));
     }
 }

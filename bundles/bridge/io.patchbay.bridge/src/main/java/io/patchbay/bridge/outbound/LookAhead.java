@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -28,6 +29,7 @@ final class LookAhead {
     private final OutboundConverter converter;
     private final DeliveryWindow<?> window;
     private final Function<BridgeRecord, CompletionStage<SendResult>> sender;
+    private final BooleanSupplier reserveSlot;
     private final Runnable onResult;
     private final BufferAccount memory = new BufferAccount("the probe of an outbound mapping");
     private final TurnQueue.Turn turn;
@@ -40,17 +42,22 @@ final class LookAhead {
     private long distance;
     private @Nullable Probe probe;
 
+    /** Keeps a probe due, because the wait for a slot can outlast its round. */
+    private boolean isAwaitingSlot;
+
     private record Probe(Outbox.Entry entry, CompletableFuture<SendResult> result) {}
 
     LookAhead(
             Outbox outbox,
             OutboundConverter converter,
             DeliveryWindow<?> window,
+            BooleanSupplier reserveSlot,
             Function<BridgeRecord, CompletionStage<SendResult>> sender,
             Runnable onResult) {
         this.outbox = outbox;
         this.converter = converter;
         this.window = window;
+        this.reserveSlot = reserveSlot;
         this.sender = sender;
         this.onResult = onResult;
         this.turn = TurnQueue.PROBES.newTurn(onResult);
@@ -58,6 +65,10 @@ final class LookAhead {
 
     boolean isIdle() {
         return probe == null;
+    }
+
+    boolean isAwaitingSlot() {
+        return isAwaitingSlot;
     }
 
     /** Takes one step if the window asks for it, and returns whether it did. */
@@ -89,7 +100,11 @@ final class LookAhead {
             if (position != 0 && !window.isFull()) {
                 restart();
             }
-            return window.isLookingAhead() && tryNext();
+            boolean isDue = window.isLookingAhead() || (isAwaitingSlot && window.isFull());
+            boolean wasAwaitingSlot = isAwaitingSlot;
+            isAwaitingSlot = isDue && !reserveSlot.getAsBoolean();
+            // The window sends nothing during the wait, so it must be polled again afterwards.
+            return !isAwaitingSlot && ((isDue && tryNext()) || wasAwaitingSlot);
         }
         if (!sent.result.isDone()) {
             return false;

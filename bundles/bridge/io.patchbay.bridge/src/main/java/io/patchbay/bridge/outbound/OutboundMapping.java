@@ -294,7 +294,8 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
         var converter = new OutboundConverter(spec(), conversionContext(connection));
         ConfigReader options =
                 spec().reader("/action/options", converter.constantOptions().asMap());
-        SupervisedSink sink = resources.add(connection.openSink(this, "sink", sinkName, options));
+        SupervisedSink sink =
+                resources.add(connection.openSink(this, "sink", sinkName, options, this::signal));
         spec().unknownKeys().check(options);
 
         var codec = new QueuedEventCodec(context.formats());
@@ -306,6 +307,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                         currentOutbox,
                         converter,
                         target,
+                        sink.slots(),
                         policy,
                         spec().queue().bytesMax(),
                         stats,

@@ -15,6 +15,7 @@ import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.SendSlots;
 import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -67,6 +68,7 @@ final class OutboxDispatcher {
     private final Outbox outbox;
     private final OutboundConverter converter;
     private final Sink sink;
+    private final SendSlots.Share slots;
     private final DeliveryPolicy policy;
     private final MappingStats stats;
     private final DeadLetterBatch deadLetterBatch;
@@ -98,6 +100,9 @@ final class OutboxDispatcher {
     private long deadLetterBytes;
 
     private boolean isMemoryRefused;
+
+    /** Whether a send that is due in the current poll has found no slot on the link. */
+    private boolean isSlotRefused;
 
     /** The first failure since the last progress, and its time. */
     private SendResult.@Nullable Failure firstFailure;
@@ -155,6 +160,12 @@ final class OutboxDispatcher {
         }
 
         @Override
+        public boolean tryReserveSlot() {
+            // The probe would otherwise never get a slot on a busy link.
+            return !lookAhead.isAwaitingSlot() && reserveSlot();
+        }
+
+        @Override
         public boolean isQueueFilling() {
             return isProbingTurn() || outbox.bytes() > maxQueueBytes / 2;
         }
@@ -180,6 +191,7 @@ final class OutboxDispatcher {
             Outbox outbox,
             OutboundConverter converter,
             Sink sink,
+            SendSlots.Share slots,
             DeliveryPolicy policy,
             long maxQueueBytes,
             MappingStats stats,
@@ -189,6 +201,7 @@ final class OutboxDispatcher {
         this.outbox = outbox;
         this.converter = converter;
         this.sink = sink;
+        this.slots = slots;
         this.policy = policy;
         this.stats = stats;
         this.deadLetterBatch = deadLetterBatch;
@@ -199,7 +212,7 @@ final class OutboxDispatcher {
                 new DeliveryWindow<>(
                         new WindowOwner(), policy, isPipelined, stats, System::nanoTime);
         window.distrustIfBlockedBefore(deadLetterBatch.storedCount());
-        this.lookAhead = new LookAhead(outbox, converter, window, this::send, this::wake);
+        this.lookAhead = newLookAhead();
     }
 
     /** See {@link DeliveryWindow#distrust}. */
@@ -211,7 +224,9 @@ final class OutboxDispatcher {
     @Nullable Stall stall() {
         Stall stall = conversionStall;
         stall = stall != null ? stall : window.stall();
-        return stall != null || outbox.size() == 0 ? stall : yieldedStall;
+        stall = stall != null || outbox.size() == 0 ? stall : yieldedStall;
+        String slotError = stall == null ? slots.currentError() : "";
+        return slotError.isEmpty() ? stall : new Stall(slotError, false);
     }
 
     /** Describes a lasting wait for memory, or returns an empty string. Thread-safe. */
@@ -231,6 +246,7 @@ final class OutboxDispatcher {
 
     /** Does the work that is due, and returns the nanoseconds until it must be called again. */
     long poll() throws IOException {
+        isSlotRefused = false;
         boolean isBusy = processCompletions();
         SendResult.Failure yieldCause = mustYield() ? firstFailure : null;
         if (yieldCause == null) {
@@ -238,6 +254,9 @@ final class OutboxDispatcher {
         }
         if (yieldCause == null || !lookAhead.isIdle()) {
             isBusy |= lookAhead.poll();
+        }
+        if (!isSlotRefused) {
+            slots.cancel();
         }
         if (needsFlush) {
             needsFlush = false;
@@ -289,7 +308,16 @@ final class OutboxDispatcher {
         if (isProbingTurn()) {
             window.probeEarly();
         }
-        lookAhead = new LookAhead(outbox, converter, window, this::send, this::wake);
+        lookAhead = newLookAhead();
+    }
+
+    private LookAhead newLookAhead() {
+        return new LookAhead(outbox, converter, window, this::reserveSlot, this::send, this::wake);
+    }
+
+    private boolean reserveSlot() {
+        isSlotRefused = !slots.tryReserve();
+        return !isSlotRefused;
     }
 
     /** A turn is shorter than the usual wait for a probe, so some turns probe at once. */
@@ -357,6 +385,7 @@ final class OutboxDispatcher {
 
     private void awaitResults() {
         turn.stopWaiting();
+        slots.cancel();
         drainingThread = Thread.currentThread();
         long deadline = System.nanoTime() + DRAIN_TIMEOUT_NANOS;
         while (window.inFlight() > 0 && System.nanoTime() < deadline) {

@@ -25,6 +25,7 @@ import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.support.SendSlots;
 import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
@@ -147,6 +148,7 @@ class OutboxDispatcherTest {
                 outbox,
                 converter,
                 sink,
+                new SendSlots(0, () -> false, System::nanoTime).newShare(() -> {}),
                 policy,
                 1 << 30,
                 stats,

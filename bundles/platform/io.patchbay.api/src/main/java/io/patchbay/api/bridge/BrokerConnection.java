@@ -130,6 +130,16 @@ public interface BrokerConnection extends AutoCloseable {
     }
 
     /**
+     * Returns how many records the sinks of this connection may have in flight together, or 0 for
+     * no limit. The bridge divides that number among the mappings, and a record that waits for its
+     * turn has not been attempted yet. Closing a sink must abort its sends. Called once after the
+     * connection is opened.
+     */
+    default int maxConcurrentSends() {
+        return 0;
+    }
+
+    /**
      * Converts a WAMP topic to a broker topic, for outbound mappings that do not specify one.
      * Called from any thread.
      */
