@@ -50,6 +50,15 @@ final class KafkaErrorClassifier {
                 : SendResult.unavailable(text);
     }
 
+    /**
+     * Returns whether the broker has not written a record only because another in its batch is
+     * invalid. The client has no exception type for that.
+     */
+    static boolean isCausedByOtherRecord(Exception failure) {
+        return failure.getClass() == KafkaException.class
+                && String.valueOf(failure.getMessage()).contains("it was part of a batch");
+    }
+
     /** Returns whether the failure is specific to the record and would recur on a retry. */
     private static boolean isPermanent(Throwable cause) {
         return cause instanceof RecordTooLargeException

@@ -59,6 +59,7 @@ final class KafkaSink implements Sink, ProducerSession.Sender {
 
     private long nextCheck = System.nanoTime();
     private boolean isInBatch;
+    private volatile boolean isAtMostOnce;
 
     KafkaSink(
             String mapping,
@@ -90,6 +91,10 @@ final class KafkaSink implements Sink, ProducerSession.Sender {
             onResult(record, result);
             return fail(record, result);
         } catch (KafkaException | IllegalStateException e) {
+            SendResult.Failure aborted = session == null ? null : session.abortCause();
+            if (aborted != null && aborted.kind() == SendResult.Kind.INTERRUPTED) {
+                return fail(record, aborted); // the producer was closed during this call
+            }
             // The producer has failed, or cannot reach a broker. This record is not the cause.
             String cause = KafkaErrorClassifier.describe(e);
             retire(Map.of(), cause);
@@ -121,6 +126,7 @@ final class KafkaSink implements Sink, ProducerSession.Sender {
                 return;
             }
             topics.clear();
+            session = null; // its end must not explain a failure to open the next
         }
         session = cluster.producers().enter(mapping, settings, this);
         if (session == null) {
@@ -140,6 +146,21 @@ final class KafkaSink implements Sink, ProducerSession.Sender {
             session.leave(this);
             session.retire(stuck, cause);
         }
+    }
+
+    @Override
+    public void requireAtMostOnce() {
+        isAtMostOnce = true;
+    }
+
+    @Override
+    public boolean isAtMostOnce() {
+        return isAtMostOnce;
+    }
+
+    @Override
+    public @Nullable SendResult failIfOvertaking(BridgeRecord record) {
+        return barrier.failIfTripped(record);
     }
 
     @Override

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +27,7 @@ final class PendingRecords {
     static final Duration STALL_TIME = Duration.ofSeconds(2);
 
     private static final int RECHECK_MS = 20;
+    private static final byte[] NO_KEY = {};
 
     private final Map<String, Topic> topics = new HashMap<>();
     private final long batchBytes;
@@ -72,13 +74,23 @@ final class PendingRecords {
     static final class Ticket {
         private final Object owner;
         private final TopicPartition partition;
+        private final byte[] key;
+        private final int keyHash;
         private final long bytes;
         private final long startNanos = System.nanoTime();
 
-        private Ticket(Object owner, TopicPartition partition, long bytes) {
+        private Ticket(Object owner, TopicPartition partition, byte[] key, long bytes) {
             this.owner = owner;
+            this.key = key;
+            this.keyHash = Arrays.hashCode(key);
             this.partition = partition;
             this.bytes = bytes;
+        }
+
+        private boolean isOrderedWith(Ticket other) {
+            return keyHash == other.keyHash
+                    && owner.equals(other.owner)
+                    && Arrays.equals(key, other.key);
         }
 
         private long ageNanos() {
@@ -135,12 +147,13 @@ final class PendingRecords {
         return topics.computeIfAbsent(partition.topic(), name -> new Topic());
     }
 
-    synchronized Ticket add(Object owner, TopicPartition partition, long size) {
+    synchronized Ticket add(
+            Object owner, TopicPartition partition, byte @Nullable [] key, long size) {
         // Includes the end of a batch that is too short for another record of this size.
         long bytes = size >= batchBytes ? size : batchBytes / (batchBytes / size);
-        var ticket = new Ticket(owner, partition, bytes);
+        var ticket = new Ticket(owner, partition, key == null ? NO_KEY : key, bytes);
         Topic topic = topic(partition);
-        Backlog backlog = topic.backlogs.computeIfAbsent(partition, key -> new Backlog());
+        Backlog backlog = topic.backlogs.computeIfAbsent(partition, it -> new Backlog());
         charge(topic, bytes + (backlog.tickets.isEmpty() ? partitionBytes : 0));
         backlog.tickets.add(ticket);
         backlog.bytes += bytes;
@@ -166,6 +179,14 @@ final class PendingRecords {
             topic.nextChange.countDown();
             topic.nextChange = new CountDownLatch(1);
         }
+    }
+
+    /** Returns whether the owner has a further record with the same partition and key. */
+    synchronized boolean hasOtherWithKey(Ticket ticket) {
+        Backlog backlog = topic(ticket.partition).backlogs.get(ticket.partition);
+        return backlog != null
+                && backlog.tickets.stream()
+                        .anyMatch(other -> other != ticket && other.isOrderedWith(ticket));
     }
 
     private void charge(Topic topic, long bytes) {

@@ -14,7 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * Thread-safe.
  *
  * <p>Mappings that have recently ended a producer share a separate one, so that a lasting fault
- * does not disturb the others again.
+ * does not disturb the others again. So do at-most-once mappings, which lose their records in
+ * flight when a producer is closed.
  */
 final class ProducerPool implements AutoCloseable {
     private static final long QUARANTINE_NS = TimeUnit.MINUTES.toNanos(10);
@@ -32,7 +33,8 @@ final class ProducerPool implements AutoCloseable {
     private final Map<String, Long> quarantineEnds = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    private record Key(ProducerPool pool, Object settings, boolean isQuarantined) {}
+    private record Key(
+            ProducerPool pool, Object settings, boolean isAtMostOnce, boolean isQuarantined) {}
 
     ProducerPool(ResponseLimit responseLimit) {
         this.responseLimit = responseLimit;
@@ -51,6 +53,7 @@ final class ProducerPool implements AutoCloseable {
                 new Key(
                         this,
                         settings.sharingKey(),
+                        sender.isAtMostOnce(),
                         !settings.usesTransactions() && quarantineEnds.containsKey(mapping));
         ProducerSession session = tryEnter(key, settings, sender, !TURN.isLocked());
         if (session != null || !TURN.tryLock(MAX_WAIT_NS, TimeUnit.NANOSECONDS)) {

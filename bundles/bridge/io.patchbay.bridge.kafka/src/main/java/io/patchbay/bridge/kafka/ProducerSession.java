@@ -36,6 +36,9 @@ class ProducerSession {
     private static final long TOPIC_BYTES = 6 << 10;
     private static final long PARTITION_BYTES = 600;
 
+    private static final SendResult.Failure INTERRUPTED =
+            SendResult.interrupted("the Kafka broker has found another record invalid");
+
     /** The content type header name that Kafka tools recognize. */
     static final String CONTENT_TYPE = "content-type";
 
@@ -61,6 +64,12 @@ class ProducerSession {
     interface Sender {
         /** Reports a result, before a thread that waits for room continues. */
         void onResult(BridgeRecord record, SendResult result);
+
+        /** Returns the failure for a record that would overtake a failed one, if it would. */
+        @Nullable SendResult failIfOvertaking(BridgeRecord record);
+
+        /** See {@link io.patchbay.api.bridge.Sink#requireAtMostOnce}. */
+        boolean isAtMostOnce();
 
         /** Reports that a record of this sender has ended the session. */
         void onDisruption();
@@ -146,7 +155,13 @@ class ProducerSession {
      */
     CompletionStage<SendResult> send(Sender sender, BridgeRecord record, TopicPartition partition) {
         ProducerRecord<byte[], byte[]> message = toProducerRecord(record, partition.partition());
-        PendingRecords.Ticket ticket = pending.add(sender, partition, size(message));
+        PendingRecords.Ticket ticket = pending.add(sender, partition, record.key(), size(message));
+        // After the ticket, so that a concurrent failure either sees this record or is seen here.
+        SendResult earlier = sender.failIfOvertaking(record);
+        if (earlier != null) {
+            pending.remove(ticket, false);
+            return CompletableFuture.completedStage(earlier);
+        }
         var future = new CompletableFuture<SendResult>();
         Thread caller = Thread.currentThread();
         try {
@@ -159,10 +174,15 @@ class ProducerSession {
                                     future.completeExceptionally(failure);
                                     return;
                                 }
-                                SendResult result =
-                                        failure == null
-                                                ? SendResult.ACCEPTED
-                                                : toFailure(sender, partition, failure);
+                                SendResult result;
+                                if (failure == null) {
+                                    result = SendResult.ACCEPTED;
+                                } else if (mayInterrupt()
+                                        && KafkaErrorClassifier.isCausedByOtherRecord(failure)) {
+                                    result = interrupt(sender, record, ticket);
+                                } else {
+                                    result = toFailure(sender, partition, failure);
+                                }
                                 sender.onResult(record, result);
                                 future.complete(result);
                                 pending.remove(ticket, failure == null);
@@ -206,6 +226,30 @@ class ProducerSession {
         return result;
     }
 
+    /**
+     * Fails a valid record whose batch the broker has refused. The producer would continue with the
+     * next batch, so it must be closed if that may have a record with the same key. An at-most-once
+     * record is given up instead, because closing leaves the outcome of all others unknown.
+     */
+    private SendResult interrupt(Sender sender, BridgeRecord record, PendingRecords.Ticket ticket) {
+        sender.onResult(record, INTERRUPTED); // holds back the records that have no ticket yet
+        if (abortCause() != null || !pending.hasOtherWithKey(ticket)) {
+            return INTERRUPTED;
+        }
+        if (sender.isAtMostOnce()) {
+            return SendResult.unavailable(
+                    "topic " + record.topic() + ": the record was in a batch with an invalid one");
+        }
+        sender.onDisruption();
+        abort(INTERRUPTED);
+        return INTERRUPTED;
+    }
+
+    /** Returns whether the producer can continue after a failed batch. Thread-safe. */
+    protected boolean mayInterrupt() {
+        return true;
+    }
+
     private SendResult toFailure(Sender sender, TopicPartition partition, Exception exception) {
         SendResult.Failure failure = KafkaErrorClassifier.classify(partition.topic(), exception);
         if (failure.kind() == SendResult.Kind.REFUSED) {
@@ -229,8 +273,12 @@ class ProducerSession {
 
     /** Closes the producer, so that no buffered record overtakes a failed one. Thread-safe. */
     final void abort(String cause) {
+        abort(SendResult.unavailable(cause));
+    }
+
+    private void abort(SendResult.Failure cause) {
         isRetired = true;
-        if (abortCause.compareAndSet(null, SendResult.unavailable(cause))) {
+        if (abortCause.compareAndSet(null, cause)) {
             try {
                 producer().close(Duration.ZERO);
             } finally {

@@ -54,6 +54,11 @@ final class TransactionalProducerSession extends ProducerSession {
     }
 
     @Override
+    protected boolean mayInterrupt() {
+        return false;
+    }
+
+    @Override
     void flush() {
         if (!isInTransaction) {
             return;

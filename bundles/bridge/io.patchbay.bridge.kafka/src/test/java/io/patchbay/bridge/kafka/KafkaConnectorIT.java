@@ -150,6 +150,71 @@ class KafkaConnectorIT {
     }
 
     @Test
+    void keepsSharedProducerAfterInvalidRecordIfOrderIsNotAtRisk() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink faulty = connection.sink("faulty", options("max_linger_ms", "1s"));
+                Sink other = connection.sink("other", options("max_linger_ms", "1s"))) {
+            send(other, KafkaFixture.record(topic, "k", "x"));
+            assertThat(sendWithoutFlush(other, topic)).isEqualTo(SendResult.ACCEPTED);
+
+            assertThat(sendBatchToCompactedTopic(faulty, "a", null, "b"))
+                    .containsExactly("INTERRUPTED", "REJECTED", "INTERRUPTED");
+
+            assertThat(sendWithoutFlush(other, topic)).isEqualTo(SendResult.ACCEPTED);
+        }
+    }
+
+    @Test
+    void sparesOtherMappingsIfInvalidRecordClosesSharedProducer() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink faulty = connection.sink("faulty", options("max_linger_ms", "1s"));
+                Sink other = connection.sink("other", options("max_linger_ms", "1s"));
+                Sink once = connection.sink("once", options("max_linger_ms", "1s"));
+                Sink faultyOnce = connection.sink("faulty-once", options("max_linger_ms", "1s"))) {
+            once.requireAtMostOnce();
+            faultyOnce.requireAtMostOnce();
+            for (Sink sink : List.of(other, once)) {
+                send(sink, KafkaFixture.record(topic, "k", "x"));
+                assertThat(sendWithoutFlush(sink, topic)).isEqualTo(SendResult.ACCEPTED);
+            }
+
+            assertThat(sendBatchToCompactedTopic(faulty, "a", null, "a"))
+                    .containsExactly("INTERRUPTED", "REJECTED", "INTERRUPTED");
+            assertThat(sendBatchToCompactedTopic(faultyOnce, "a", null, "a"))
+                    .containsExactly("UNAVAILABLE", "REJECTED", "INTERRUPTED");
+
+            assertThat(kind(sendWithoutFlush(other, topic))).isEqualTo("INTERRUPTED");
+            assertThat(sendWithoutFlush(once, topic)).isEqualTo(SendResult.ACCEPTED);
+            other.flush();
+            assertThat(sendOnce(other, KafkaFixture.record(topic, "next", "x")))
+                    .isEqualTo(SendResult.ACCEPTED);
+        }
+    }
+
+    /** Keeps the sink in its batch, and so with its current producer. */
+    private static SendResult sendWithoutFlush(Sink sink, String topic) throws Exception {
+        return sink.send(KafkaFixture.record(topic, "k", "x")).toCompletableFuture().get();
+    }
+
+    private static List<String> sendBatchToCompactedTopic(Sink sink, String... keys)
+            throws Exception {
+        String topic = KafkaFixture.createTopic(1, Map.of("cleanup.policy", "compact"));
+        send(sink, KafkaFixture.record(topic, "first", "x")); // which is always sent alone
+        var results = new ArrayList<CompletableFuture<SendResult>>();
+        for (String key : keys) {
+            results.add(sink.send(KafkaFixture.record(topic, key, "x")).toCompletableFuture());
+        }
+        sink.flush();
+        return results.stream().map(result -> kind(result.join())).toList();
+    }
+
+    private static String kind(SendResult result) {
+        return result instanceof SendResult.Failure failure ? failure.kind().name() : "ACCEPTED";
+    }
+
+    @Test
     void rejectsInvalidRecordsAndContinues() throws Exception {
         String topic = KafkaFixture.createTopic(2);
         try (BrokerConnection connection = KafkaFixture.connect();

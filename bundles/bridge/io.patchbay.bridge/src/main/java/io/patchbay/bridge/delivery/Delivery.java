@@ -15,6 +15,9 @@ public final class Delivery<T> {
 
     long sentNanos;
 
+    /** The attempts that were given up because of other records. */
+    int interruptions;
+
     Delivery(T record, long sequence, KeyQueue<T> queue) {
         this.record = record;
         this.sequence = sequence;

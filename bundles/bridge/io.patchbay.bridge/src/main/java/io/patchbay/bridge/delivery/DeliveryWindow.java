@@ -1,5 +1,6 @@
 package io.patchbay.bridge.delivery;
 
+import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.SendResult.Failure;
 import io.patchbay.api.bridge.SendResult.Kind;
 import io.patchbay.bridge.support.DeliveryPolicy;
@@ -47,6 +48,9 @@ public final class DeliveryWindow<T> {
 
     /** This many interrupted probes suggest a crash, and as many are then sent on their own. */
     private static final int INTERRUPTED_PROBES = 4;
+
+    /** Further interruptions of a record get a backoff and are reported, as they may not end. */
+    private static final int MAX_INTERRUPTIONS = 10;
 
     /** Even a source that cannot wait gets this long, so that a single retry costs no record. */
     private static final long SOURCE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -334,6 +338,17 @@ public final class DeliveryWindow<T> {
 
     /** Ends an attempt that has failed. */
     public void fail(Delivery<T> delivery, Failure failure) {
+        if (failure.kind() != Kind.INTERRUPTED) {
+            countFailure(delivery, failure);
+        } else if (++delivery.interruptions > MAX_INTERRUPTIONS) {
+            countFailure(delivery, SendResult.throttled(failure.cause(), failure.delay()));
+        } else {
+            delivery.queue.isHalted = true; // until its later records are back as well
+            putBack(delivery);
+        }
+    }
+
+    private void countFailure(Delivery<T> delivery, Failure failure) {
         long now = clock.getAsLong();
         KeyQueue<T> queue = delivery.queue;
         boolean isOverload = failure.kind() == Kind.TIMED_OUT && pacer.onTimeout(delivery, now);

@@ -211,7 +211,7 @@ final class FailureModel {
                             (isRunConfirmed && rejectionsLeft-- > 0)
                                     || (record.isSuspect && strike(record, context));
                     case RETRIABLE, TIMED_OUT -> record.isSuspect && strike(record, context);
-                    case UNAVAILABLE, THROTTLED -> false;
+                    case UNAVAILABLE, THROTTLED, INTERRUPTED -> false;
                 };
         if (isFaulty) {
             expectsFaultyRecords |= kind != Kind.REJECTED;

@@ -122,7 +122,12 @@ final class DeadLetterForwarder implements AutoCloseable {
                 String name = mapping.sinkName() + "-dead-letters";
                 openSink =
                         connection.openSink(
-                                mapping, "dead-letters", name, ConfigReader.of(Map.of()), listener);
+                                mapping,
+                                "dead-letters",
+                                name,
+                                ConfigReader.of(Map.of()),
+                                false,
+                                listener);
             }
             boolean mayBatch = !openSink.slots().isLimited() && openSink.supportsPipelining();
             if (!openSink.slots().tryReserve()) {
@@ -152,7 +157,7 @@ final class DeadLetterForwarder implements AutoCloseable {
         }
     }
 
-    /** Returns whether there were dead letters to forward. */
+    /** Returns whether the next batch may follow at once. */
     private boolean forwardBatch(SupervisedSink sink, int batchSize) throws Exception {
         List<DeadLetter> batch = mapping.deadLetters.list(position, batchSize, this::tryReserve);
         if (batch.isEmpty()) {
@@ -173,6 +178,10 @@ final class DeadLetterForwarder implements AutoCloseable {
                             when rejected.kind() == SendResult.Kind.REJECTED ->
                             mapping.stats.recordError(
                                     "a dead letter stays on this node: " + rejected.cause());
+                    case SendResult.Failure interrupted
+                            when interrupted.kind() == SendResult.Kind.INTERRUPTED -> {
+                        return false;
+                    }
                     case SendResult.Failure failure -> throw new IOException(failure.cause());
                 }
                 position = id;

@@ -91,12 +91,24 @@ public final class SupervisedConnection implements BrokerConnection {
      * @param onSlot see {@link SendSlots#newShare}
      */
     public SupervisedSink openSink(
-            RunningMapping mapping, String role, String name, ConfigReader options, Runnable onSlot)
+            RunningMapping mapping,
+            String role,
+            String name,
+            ConfigReader options,
+            boolean isAtMostOnce,
+            Runnable onSlot)
             throws Exception {
         ConnectorExecutor executor = executor(mapping.spec().name() + "/" + role);
         BooleanSupplier isStopping = () -> !mapping.canUseLink();
-        Callable<Sink> open =
-                () -> executor.call("sink", isStopping, () -> connection.sink(name, options));
+        Callable<Sink> create =
+                () -> {
+                    Sink sink = connection.sink(name, options);
+                    if (isAtMostOnce) {
+                        sink.requireAtMostOnce();
+                    }
+                    return sink;
+                };
+        Callable<Sink> open = () -> executor.call("sink", isStopping, create);
         return new SupervisedSink(
                 open, executor, isStopping, newFailureTimer(), slots.newShare(onSlot));
     }

@@ -158,7 +158,7 @@ public final class SupervisedSink implements Sink {
         return result instanceof SendResult.Failure failed
                 && switch (failed.kind()) {
                     case RETRIABLE, TIMED_OUT, UNAVAILABLE -> true;
-                    case REJECTED, REFUSED, THROTTLED -> false;
+                    case REJECTED, REFUSED, THROTTLED, INTERRUPTED -> false;
                 };
     }
 

@@ -114,6 +114,7 @@ final class LookAhead {
             window.onLookAheadSucceeded(distance);
             restart();
         } else if (failure.kind() == SendResult.Kind.UNAVAILABLE
+                || failure.kind() == SendResult.Kind.INTERRUPTED
                 || failure.kind() == SendResult.Kind.THROTTLED) {
             window.endLookAhead();
         } else {

@@ -294,8 +294,11 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
         var converter = new OutboundConverter(spec(), conversionContext(connection));
         ConfigReader options =
                 spec().reader("/action/options", converter.constantOptions().asMap());
+        boolean isAtMostOnce = !spec().delivery().isAtLeastOnce();
         SupervisedSink sink =
-                resources.add(connection.openSink(this, "sink", sinkName, options, this::signal));
+                resources.add(
+                        connection.openSink(
+                                this, "sink", sinkName, options, isAtMostOnce, this::signal));
         spec().unknownKeys().check(options);
 
         var codec = new QueuedEventCodec(context.formats());

@@ -527,6 +527,32 @@ class OutboxDispatcherTest {
         assertThat(stats.retried.sum()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repeatsInterruptedAttemptsInOrderWithoutCountingThem(boolean isAtLeastOnce)
+            throws Exception {
+        publish(5, 1);
+        var sent = new ArrayList<String>();
+        var batch = new CompletableFuture<SendResult>();
+
+        run(
+                pipelined(
+                        record -> {
+                            if (batch.isDone()) {
+                                sent.add(text(record));
+                                return CompletableFuture.completedStage(SendResult.ACCEPTED);
+                            }
+                            if (text(record).equals("2")) {
+                                batch.complete(SendResult.interrupted("another record"));
+                            }
+                            return batch;
+                        }),
+                new DeliveryPolicy(isAtLeastOnce, POLICY.backoff(), 0, Duration.ZERO));
+
+        assertThat(sent).containsExactly("0", "1", "2", "3", "4");
+        assertThat(stats.retried.sum()).isZero();
+    }
+
     @Test
     void deadLettersEventWhenConversionFails() throws Exception {
         outbox.add(

@@ -39,7 +39,14 @@ public sealed interface SendResult {
         UNAVAILABLE,
 
         /** The broker did not process the record, and has asked the sender to slow down. */
-        THROTTLED
+        THROTTLED,
+
+        /**
+         * The attempt was given up because of another record, which may belong to another mapping.
+         * The bridge repeats it at once, and neither counts nor reports it unless that keeps
+         * happening. After {@link Sink#requireAtMostOnce}, the record must not have been processed.
+         */
+        INTERRUPTED
     }
 
     /** Returns a failure of the kind {@link Kind#REJECTED}. */
@@ -70,6 +77,11 @@ public sealed interface SendResult {
     /** Returns a failure of the kind {@link Kind#THROTTLED}, with the delay that was asked for. */
     static Failure throttled(String cause, Duration delay) {
         return new Failure(Kind.THROTTLED, cause, delay);
+    }
+
+    /** Returns a failure of the kind {@link Kind#INTERRUPTED}. */
+    static Failure interrupted(String cause) {
+        return new Failure(Kind.INTERRUPTED, cause, Duration.ZERO);
     }
 
     /** A successful attempt; see {@link #ACCEPTED}. */

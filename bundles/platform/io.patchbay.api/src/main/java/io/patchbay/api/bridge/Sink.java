@@ -45,6 +45,13 @@ public interface Sink extends AutoCloseable {
     }
 
     /**
+     * Tells the sink that the bridge drops a record which may have been processed, instead of
+     * sending it again. A sink should then not share a client that other sinks may close. Called
+     * before the first record, and only for a mapping with {@code at_most_once} delivery.
+     */
+    default void requireAtMostOnce() {}
+
+    /**
      * Returns why the sink cannot send a record now or why a result is overdue, or empty if it
      * knows no reason. The text should name the topic or partition. Called about every five seconds
      * while the sink is idle or a result is overdue; may block, for example to reconnect, and may
