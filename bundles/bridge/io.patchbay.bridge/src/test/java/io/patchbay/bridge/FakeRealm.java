@@ -54,6 +54,10 @@ public final class FakeRealm implements LocalSessions, EventTaps {
 
     /** Publishes an event. The future completes when all matching taps have stored it. */
     CompletableFuture<Void> publish(String topic, long number) {
+        return publish(topic, number, Payload.of(number));
+    }
+
+    CompletableFuture<Void> publish(String topic, long number, Payload payload) {
         return CompletableFuture.allOf(
                 taps.stream()
                         .filter(tap -> tap.matches(topic))
@@ -61,9 +65,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
                                 tap ->
                                         tap.handler()
                                                 .onPublish(
-                                                        number,
-                                                        Dict.of("topic", topic),
-                                                        Payload.of(number)))
+                                                        number, Dict.of("topic", topic), payload))
                         .map(CompletionStage::toCompletableFuture)
                         .toArray(CompletableFuture[]::new));
     }

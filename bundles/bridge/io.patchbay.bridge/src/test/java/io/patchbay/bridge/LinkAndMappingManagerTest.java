@@ -26,14 +26,18 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.SecretFilter;
+import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +98,7 @@ class LinkAndMappingManagerTest {
 
     private volatile Runnable onSinkClose = () -> {};
 
+    private volatile Runnable onHealthCheck = () -> {};
     private volatile int maxConcurrentSends;
 
     private LinkAndMappingManager bridges;
@@ -162,6 +167,12 @@ class LinkAndMappingManagerTest {
             paths.add(record.headerText(LoopDetector.HEADER));
             received.add(new String(record.payload(), UTF_8));
             return sendResult;
+        }
+
+        @Override
+        public Optional<String> checkHealth() {
+            onHealthCheck.run();
+            return Optional.empty();
         }
 
         @Override
@@ -301,6 +312,40 @@ class LinkAndMappingManagerTest {
 
         assertThat(awaitRecords(1)).containsExactly("new 1");
         sendResult.complete(SendResult.ACCEPTED);
+    }
+
+    @Test
+    void passesTurnForMemoryOnWhileHealthCheckBlocks() throws Exception {
+        sendResult = CompletableFuture.completedFuture(SendResult.unavailable("away"));
+        apply(ordersMapping("exact", TOPIC, "old "));
+        realm.publish(TOPIC, 1, Payload.of("x".repeat(300_000))).join();
+        var checkEnd = new CompletableFuture<Void>();
+        var budget = new BufferAccount("budget");
+        var reserve = new BufferAccount("reserve");
+        var waiter = new BufferAccount("waiter");
+        TurnQueue.Turn turn = TurnQueue.OUTBOUND.newTurn(() -> {});
+        long limit = NodeMemory.SHARED.bridges().limit();
+        try {
+            budget.add(limit);
+            assertThat(reserve.tryAdd(limit, TurnQueue.OUTBOUND.newTurn(() -> {}), false)).isTrue();
+            onHealthCheck =
+                    () -> {
+                        faultEntered.release();
+                        checkEnd.join();
+                    };
+            apply(ordersMapping("exact", TOPIC, "new "));
+            await(TurnQueue.OUTBOUND::hasWaiters);
+            faultEntered.acquire();
+            assertThat(waiter.tryAdd(limit, turn, false)).isFalse();
+
+            reserve.add(-reserve.bytes());
+
+            assertThat(waiter.tryAdd(limit, turn, false)).isTrue();
+        } finally {
+            turn.stopWaiting();
+            List.of(budget, reserve, waiter).forEach(account -> account.add(-account.bytes()));
+            checkEnd.complete(null);
+        }
     }
 
     private static MappingSpec copy(MappingSpec original) throws Exception {

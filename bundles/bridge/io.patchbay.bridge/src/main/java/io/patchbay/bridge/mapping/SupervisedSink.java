@@ -45,6 +45,7 @@ public final class SupervisedSink implements Sink {
     private final Queue<CompletableFuture<SendResult>> outstanding = new ArrayDeque<>();
 
     private Sink sink;
+    private Runnable beforeBlocking = () -> {};
 
     private long oldestSinceNanos;
     private long lastActivityNanos = System.nanoTime();
@@ -75,6 +76,11 @@ public final class SupervisedSink implements Sink {
         return slots;
     }
 
+    /** Sets what to run before a flush, health check or replacement, each of which may block. */
+    public void beforeBlocking(Runnable action) {
+        beforeBlocking = action;
+    }
+
     @Override
     public CompletionStage<SendResult> send(BridgeRecord record) {
         var result = new CompletableFuture<SendResult>();
@@ -92,6 +98,7 @@ public final class SupervisedSink implements Sink {
 
     @Override
     public void flush() {
+        beforeBlocking.run();
         if (failure == null) {
             sendBatch(true);
         }
@@ -218,6 +225,7 @@ public final class SupervisedSink implements Sink {
         if (!failureTimer.isExpired()) {
             return false;
         }
+        beforeBlocking.run();
         close();
         sink = CLOSED;
         try {
@@ -232,6 +240,7 @@ public final class SupervisedSink implements Sink {
 
     @Override
     public Optional<String> checkHealth() {
+        beforeBlocking.run();
         try {
             return executor.call("checkHealth", isStopping, sink::checkHealth)
                     .map(executor.secrets()::apply);

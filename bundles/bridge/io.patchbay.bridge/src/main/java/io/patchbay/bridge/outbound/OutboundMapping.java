@@ -316,6 +316,7 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                         stats,
                         failed,
                         this::signal);
+        sink.beforeBlocking(dispatcher::suspendTurn);
         if (trustedConnectorVersion == 0) {
             trustedConnectorVersion = link.connectorVersion();
         } else if (trustedConnectorVersion != link.connectorVersion()) {

@@ -234,6 +234,11 @@ final class OutboxDispatcher {
         return turn.currentError();
     }
 
+    /** Keeps a connector call that blocks from delaying the mappings that wait for memory. */
+    void suspendTurn() {
+        turn.suspend();
+    }
+
     private void wake() {
         onWork.run();
         LockSupport.unpark(drainingThread);

@@ -1,5 +1,7 @@
 package io.patchbay.bridge.support;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +41,7 @@ public final class TurnQueue {
     }
 
     public synchronized boolean hasWaiters() {
-        return !dueQueue().isEmpty();
+        return !waiting.isEmpty() || !failing.isEmpty();
     }
 
     /** Returns whether a mapping waits that is not known to be failing. */
@@ -47,13 +49,24 @@ public final class TurnQueue {
         return !waiting.isEmpty();
     }
 
-    private SequencedSet<Turn> dueQueue() {
-        return waiting.isEmpty() || (prefersFailing && !failing.isEmpty()) ? failing : waiting;
+    private @Nullable Turn due() {
+        Turn preferred = first(prefersFailing ? failing : waiting);
+        return preferred != null ? preferred : first(prefersFailing ? waiting : failing);
+    }
+
+    private static @Nullable Turn first(SequencedSet<Turn> turns) {
+        for (Turn turn : turns) {
+            if (!turn.isSuspended) {
+                return turn;
+            }
+        }
+        return null;
     }
 
     private void wakeFirst() {
-        if (!dueQueue().isEmpty()) {
-            dueQueue().getFirst().onDue.run();
+        Turn due = due();
+        if (due != null) {
+            due.onDue.run();
         }
     }
 
@@ -63,6 +76,7 @@ public final class TurnQueue {
         private volatile long heldBytes;
         private volatile boolean isWaiting;
         private volatile long waitingSinceNanos;
+        private boolean isSuspended;
 
         private Turn(Runnable onDue) {
             this.onDue = onDue;
@@ -80,8 +94,8 @@ public final class TurnQueue {
                     waitingSinceNanos = System.nanoTime();
                     isWaiting = true;
                 }
-                if (dueQueue().getFirst() != this
-                        || (lentBytes > 0 && lentBytes + bytes > limitBytes)) {
+                isSuspended = false;
+                if (due() != this || (lentBytes > 0 && lentBytes + bytes > limitBytes)) {
                     return false;
                 }
                 prefersFailing = !failing.contains(this);
@@ -89,6 +103,16 @@ public final class TurnQueue {
                 lentBytes += bytes;
                 stopWaiting();
                 return true;
+            }
+        }
+
+        /** Lets others pass until the owner tries again, without giving up its place. */
+        public void suspend() {
+            if (isWaiting) {
+                synchronized (TurnQueue.this) {
+                    isSuspended = true;
+                    wakeFirst();
+                }
             }
         }
 

@@ -53,6 +53,24 @@ class TurnQueueTest {
     }
 
     @Test
+    void suspendedWaiterIsPassedButKeepsItsPlace() {
+        first.tryTake(100, false);
+        large.tryTake(100, false);
+        small.tryTake(100, false);
+        first.giveBack();
+
+        large.suspend();
+        assertThat(woken).containsExactly("large", "small");
+        assertThat(small.tryTake(100, false)).isTrue();
+
+        first.tryTake(100, false);
+        large.tryTake(100, false);
+        small.giveBack();
+        assertThat(first.tryTake(100, false)).isFalse();
+        assertThat(large.tryTake(100, false)).isTrue();
+    }
+
+    @Test
     void alternatesBetweenFailingAndOtherMappings() {
         first.tryTake(100, true);
         large.tryTake(100, true);
