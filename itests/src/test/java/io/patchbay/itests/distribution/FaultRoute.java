@@ -142,7 +142,12 @@ abstract class FaultRoute implements AutoCloseable {
     }
 
     final int timeoutMillis() {
-        return cell.fault() == Fault.SLOW ? 1000 : 60_000;
+        if (cell.fault() != Fault.SLOW) {
+            return 60_000;
+        }
+        // If healthy records time out too, the destination counts as unreliable, and a record that
+        // hangs gets a hundred attempts before it becomes the expected dead letter.
+        return cell.scope() == Scope.RECORD ? 4000 : 1000;
     }
 
     final boolean isFaulty() {
