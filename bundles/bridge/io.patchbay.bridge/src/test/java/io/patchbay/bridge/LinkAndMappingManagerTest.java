@@ -55,6 +55,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -726,21 +727,89 @@ class LinkAndMappingManagerTest {
         assertThat(mapping.stats.lastError().cause()).isEqualTo("the thread has died");
     }
 
+    private static final class IdleSource implements Source {
+        @Override
+        public void pause() {}
+
+        @Override
+        public void resume() {}
+
+        @Override
+        public void close() {}
+    }
+
+    /** Refuses all records of a batch that has an invalid one, as Kafka does. */
+    private final class BatchSink implements Sink {
+        private final Map<String, CompletableFuture<SendResult>> batch = new LinkedHashMap<>();
+
+        @Override
+        public CompletionStage<SendResult> send(BridgeRecord record) {
+            return batch.computeIfAbsent(
+                    new String(record.payload(), UTF_8), text -> new CompletableFuture<>());
+        }
+
+        @Override
+        public boolean supportsPipelining() {
+            return true;
+        }
+
+        @Override
+        public void flush() {
+            CompletableFuture<SendResult> invalid = batch.remove("invalid");
+            if (invalid == null) {
+                received.addAll(batch.keySet());
+                batch.values().forEach(result -> result.complete(SendResult.ACCEPTED));
+            } else {
+                invalid.complete(SendResult.rejected("invalid"));
+                batch.values().forEach(result -> result.complete(SendResult.interrupted("batch")));
+            }
+            batch.clear();
+        }
+    }
+
     @Test
-    void isStartingUntilSourceHasOpened() throws Exception {
-        var requested = new CountDownLatch(1);
-        var subscribed = new CountDownLatch(1);
-        var source =
-                new Source() {
+    void forwardsDeadLettersThatShareBatchWithInvalidOne() throws Exception {
+        var connection =
+                new BrokerConnection() {
                     @Override
-                    public void pause() {}
+                    public Sink sink(String mapping, ConfigReader options) {
+                        return new BatchSink();
+                    }
 
                     @Override
-                    public void resume() {}
+                    public Source source(
+                            String mapping,
+                            int shard,
+                            ConfigReader options,
+                            RecordHandler handler) {
+                        return new IdleSource();
+                    }
 
                     @Override
                     public void close() {}
                 };
+        bridges.addConnector("list", (name, settings) -> connection, Map.of("service.ranking", 1));
+        var spec = new HashMap<String, Object>(Map.of("name", "in", "bridge", "list"));
+        spec.put("from", Map.of("encoding", "string"));
+        spec.put("action", Map.of("type", "wamp_publish", "realm", FakeRealm.NAME));
+        spec.put("dead_letters", Map.of("topic", "dead"));
+        apply(MappingSpec.read(spec));
+
+        var letters = new ArrayList<DeadLetter>();
+        for (String text : List.of("first", "invalid", "last")) {
+            byte[] payload = text.getBytes(UTF_8);
+            var record = new BridgeRecord(text, "t", null, List.of(), payload, null, 0, Dict.EMPTY);
+            letters.add(DeadLetter.of("test", BridgeRecordCodec.write(record)));
+        }
+        bridges.mapping("in").orElseThrow().deadLetters.add(letters);
+
+        assertThat(awaitRecords(2)).containsExactly("first", "last");
+    }
+
+    @Test
+    void isStartingUntilSourceHasOpened() throws Exception {
+        var requested = new CountDownLatch(1);
+        var subscribed = new CountDownLatch(1);
         var connection =
                 new BrokerConnection() {
                     @Override
@@ -749,7 +818,7 @@ class LinkAndMappingManagerTest {
                             throws InterruptedException {
                         requested.countDown();
                         subscribed.await();
-                        return source;
+                        return new IdleSource();
                     }
 
                     @Override

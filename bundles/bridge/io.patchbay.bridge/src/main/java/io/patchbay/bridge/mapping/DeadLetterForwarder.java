@@ -53,6 +53,9 @@ final class DeadLetterForwarder implements AutoCloseable {
     /** The ID up to which dead letters have been moved or rejected. */
     private long position = -1;
 
+    /** The ID up to which dead letters are sent singly, so that an invalid one affects no other. */
+    private long singleUntil = -1;
+
     private int failures;
     private long retryAtNanos = System.nanoTime();
     private @Nullable SupervisedSink openSink;
@@ -129,7 +132,10 @@ final class DeadLetterForwarder implements AutoCloseable {
                                 false,
                                 listener);
             }
-            boolean mayBatch = !openSink.slots().isLimited() && openSink.supportsPipelining();
+            boolean mayBatch =
+                    position >= singleUntil
+                            && !openSink.slots().isLimited()
+                            && openSink.supportsPipelining();
             if (!openSink.slots().tryReserve()) {
                 turn.stopWaiting();
                 return SerialTask.UNTIL_WOKEN;
@@ -169,6 +175,7 @@ final class DeadLetterForwarder implements AutoCloseable {
                         .toList();
         sink.flush();
         var moved = new ArrayList<Long>();
+        boolean isInterrupted = false;
         try {
             for (int i = 0; i < batch.size(); i++) {
                 long id = batch.get(i).id();
@@ -180,18 +187,18 @@ final class DeadLetterForwarder implements AutoCloseable {
                                     "a dead letter stays on this node: " + rejected.cause());
                     case SendResult.Failure interrupted
                             when interrupted.kind() == SendResult.Kind.INTERRUPTED -> {
-                        return false;
+                        isInterrupted = true;
+                        singleUntil = Math.max(singleUntil, id);
                     }
                     case SendResult.Failure failure -> throw new IOException(failure.cause());
                 }
-                position = id;
+                position = isInterrupted ? position : id;
             }
         } finally {
             mapping.deadLetters.remove(moved);
         }
         sink.checkResults(); // lets the sink forget the results
-
-        return true;
+        return !isInterrupted;
     }
 
     private SendResult await(SupervisedSink sink, CompletableFuture<SendResult> result)
