@@ -92,6 +92,7 @@ final class OutboxDispatcher {
 
     private volatile @Nullable Stall conversionStall;
     private boolean needsFlush;
+    private boolean isInterrupted;
 
     /** The memory for the event that is being read or converted. */
     private long reservedBytes;
@@ -407,10 +408,14 @@ final class OutboxDispatcher {
     private boolean sendBatch() throws IOException {
         long deadline = System.nanoTime() + MAX_BATCH_NANOS;
         boolean isBusy = false;
+        isInterrupted = false;
         while ((!isBusy || System.nanoTime() - deadline < 0)
                 && deadLetterBatch.bytes() < MAX_DEAD_LETTER_BATCH_BYTES) {
             // A failure must halt its key before the next record of that key is sent.
             processCompletions();
+            if (isInterrupted) {
+                return true; // the sink may interrupt every further record until it is flushed
+            }
             Delivery<PendingEvent> delivery = window.next();
             if (delivery != null) {
                 attempt(delivery);
@@ -541,6 +546,7 @@ final class OutboxDispatcher {
         while ((completion = completions.poll()) != null) {
             madeProgress = true;
             if (completion.result instanceof SendResult.Failure failure) {
+                isInterrupted |= failure.kind() == SendResult.Kind.INTERRUPTED;
                 onFailure(failure);
                 window.fail(completion.delivery, failure);
             } else {

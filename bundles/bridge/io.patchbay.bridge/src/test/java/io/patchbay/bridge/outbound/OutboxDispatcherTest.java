@@ -175,6 +175,32 @@ class OutboxDispatcherTest {
     }
 
     @Test
+    void flushesSinkBeforeItRepeatsInterruptedAttempt() throws Exception {
+        publish(1, 1);
+        var interruptions = new AtomicInteger();
+
+        run(
+                new Sink() {
+                    private boolean isFlushed;
+
+                    @Override
+                    public CompletionStage<SendResult> send(BridgeRecord record) {
+                        interruptions.addAndGet(isFlushed ? 0 : 1);
+                        return CompletableFuture.completedStage(
+                                isFlushed ? SendResult.ACCEPTED : SendResult.interrupted("closed"));
+                    }
+
+                    @Override
+                    public void flush() {
+                        isFlushed = true;
+                    }
+                },
+                POLICY);
+
+        assertThat(interruptions).hasValue(1);
+    }
+
+    @Test
     void preservesOrderPerKeyDespiteRandomFailures() throws Exception {
         publish(2000, 7);
         var received = new HashMap<String, List<Integer>>();
