@@ -263,7 +263,6 @@ public final class NodeCalls implements ClusterProtocol {
 
         /**
          * Charges this node's result while it waits for the others, whose channels charge theirs.
-         * It counts twice, because the merged result copies it.
          */
         private Payload hold(Payload result) {
             DecodeBudget budget =
@@ -271,7 +270,7 @@ public final class NodeCalls implements ClusterProtocol {
                             .realm(call.caller().realm())
                             .openDecodeBudget("a management result", Long.MAX_VALUE);
             try {
-                budget.charge(2 * DecodeBudget.sizeOf(result.values().args()));
+                budget.charge(DecodeBudget.sizeOf(result.values().args()));
                 return result;
             } catch (DecodeLimitException e) {
                 throw WampException.of(e);
