@@ -112,7 +112,8 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
      * Updates the given realm settings and leaves the others unchanged. Listed users and groups are
      * added or updated, and listed sources and grants are added. Nothing is removed.
      *
-     * @param force whether a limit of a history rule may be lowered
+     * @param force whether a limit of a history rule may be lowered. With empty data, it confirms
+     *     the limits of all rules, which a restored backup does not put in force.
      */
     public CompletionStage<Map<String, Object>> update(
             Uri uri, Map<String, Object> data, boolean force) {
@@ -149,7 +150,9 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                     transaction.markAssigned(
                             RecordId.realm(uri),
                             RealmRecord.FIELDS.stream().filter(data::containsKey));
-                    if (force) {
+                    // Beside a change, force confirms only that change. Reasserting the other
+                    // rules would lower their logs' limits, and override concurrent edits.
+                    if (force && data.isEmpty()) {
                         transaction.reassertHistoryRules(
                                 RecordId.realm(uri), realm.rules().history());
                     }

@@ -240,10 +240,10 @@ class OperationExecutorTest {
     }
 
     @Test
-    void revisesHistoryRuleOnlyByItsEditOrByForce() {
+    void revisesHistoryRuleOnlyByItsEditOrConfirmation() {
         join(realms.update(REALM, historyRule("events_max", 10)));
         long first = revisionOfRule();
-        join(realms.update(REALM, Map.of("description", "x")));
+        join(realms.update(REALM, Map.of("description", "x"), true));
         assertThat(revisionOfRule()).isEqualTo(first).isPositive();
 
         join(realms.update(REALM, historyRule("events_max", 20)));
