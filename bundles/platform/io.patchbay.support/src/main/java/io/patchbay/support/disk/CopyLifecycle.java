@@ -132,6 +132,18 @@ public final class CopyLifecycle implements AutoCloseable {
     }
 
     /**
+     * Continues with a copy that is on the disk, but was attached after the facts were last saved.
+     * Those facts still tell whether it is inherited.
+     */
+    synchronized void restoreUnlisted(String id) {
+        restore(id, takeIsOwnFromStart(id), false);
+    }
+
+    private boolean takeIsOwnFromStart(String id) {
+        return clusterId != null && !inherited.remove(id);
+    }
+
+    /**
      * Reports the replicated creations. Those of the first report in a cluster are inherited.
      *
      * @param created the IDs of all data that exists in the cluster
@@ -159,7 +171,7 @@ public final class CopyLifecycle implements AutoCloseable {
         Copy copy = copies.get(id);
         if (copy == null) {
             copy = new Copy();
-            copy.isFirstCopyComplete = clusterId != null && !inherited.remove(id);
+            copy.isFirstCopyComplete = takeIsOwnFromStart(id);
             copies.put(id, copy);
         }
         copy.owner = owner;
@@ -282,7 +294,9 @@ public final class CopyLifecycle implements AutoCloseable {
                         .formatted(
                                 namesOf(unreachable),
                                 unreachable.getFirst().node(),
-                                lost > 0 ? ", about " + mebibytes(lost) : ""));
+                                lost > 0
+                                        ? ", about " + mebibytes(lost)
+                                        : "; no reachable node knows how many these are"));
     }
 
     private static List<MemberCopy> find(List<MemberCopy> members, Status status) {

@@ -220,7 +220,7 @@ public final class DataCatalog implements AutoCloseable {
             if (ID.matcher(id).matches()
                     && layout.directoriesOf(id).values().stream().anyMatch(Files::isDirectory)) {
                 if (entries.putIfAbsent(id, new Entry(id)) == null) {
-                    lifecycle.restore(id, false, false);
+                    lifecycle.restoreUnlisted(id);
                 }
                 // Without a time, the purge deletes nothing.
                 learn(keyOf(id), new Purge(purgeCountOf(id), 0, 0));

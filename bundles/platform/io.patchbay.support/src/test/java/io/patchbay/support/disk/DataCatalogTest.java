@@ -100,6 +100,27 @@ class DataCatalogTest {
         assertThat(segment.getParent()).doesNotExist();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void crashBeforeFirstSaveKeepsStateOfCopy(boolean isInherited) throws IOException {
+        if (isInherited) {
+            store.commit(List.of(Change.put(DataCatalog.CREATIONS, "test.orders", new byte[0])));
+        }
+        restart();
+        catalog.sync(store);
+        catalog.attach("orders", "shop", "mapping");
+        Files.createDirectory(root.resolve("orders"));
+        byte[] savedBeforeCrash = Files.readAllBytes(root.resolve("catalog"));
+        catalog.close();
+        Files.write(root.resolve("catalog"), savedBeforeCrash);
+        catalog = null;
+
+        restart();
+
+        assertThat(lifecycle.stateOf("orders"))
+                .contains(isInherited ? CopyState.COPYING : CopyState.CATCHING_UP);
+    }
+
     @Test
     void damagedCatalogDeletesNothing() throws IOException {
         Path segment = fill();
