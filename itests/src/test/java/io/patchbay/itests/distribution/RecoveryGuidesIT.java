@@ -142,6 +142,13 @@ class RecoveryGuidesIT {
                 rollback.command("backup restore")
                         .replaceAll("\\S+\\.bak", backup.getFileName().toString()));
         eventually().until(() -> !n2.problems("history_limits_kept").isEmpty());
+        run(n1, "realm update realm1 --set 'history=[{\"uri\": \"t\", \"events_max\": 3}]'");
+        eventually()
+                .until(
+                        () ->
+                                n2.problems("history_limits_kept")
+                                        .toString()
+                                        .contains("events_max 3,"));
         nodes.forEach(node -> assertEvents(node, 5));
 
         stop(n2);
@@ -149,13 +156,13 @@ class RecoveryGuidesIT {
         assertEvents(n2.start(), 5);
 
         run(n1, rollback.command("realm update").replace("URI", "realm1"));
-        nodes.forEach(node -> awaitLog(node, "t\texact\t2\t"));
+        nodes.forEach(node -> awaitLog(node, "t\texact\t3\t"));
 
         Section replacement = Section.of("clustering.md", "Replace a node");
         eventually().until(() -> run(n1, replacement.command("cluster problems")).isBlank());
         stop(n1);
         replacement.remove(n1, "data/");
-        assertEvents(seeded(n1, n2).start(), 2);
+        assertEvents(seeded(n1, n2).start(), 3);
 
         purgeDetachedLog(n1, n2);
 

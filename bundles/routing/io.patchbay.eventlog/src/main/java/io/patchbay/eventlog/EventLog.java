@@ -256,7 +256,7 @@ final class EventLog {
                     .raise(
                             ProblemKind.HISTORY_LIMITS_KEPT,
                             subject(),
-                            "the rule has %s, but the log keeps the limits of a later edit: %s"
+                            "the rule has %s, but the log keeps the limits of another edit: %s"
                                     .formatted(
                                             KeptLimits.describe(declaredRule),
                                             KeptLimits.describe(inForce)));
@@ -264,8 +264,9 @@ final class EventLog {
     }
 
     private HistoryRule ruleInForce() {
-        return KeptLimits.apply(
-                declaredRule, catalog.note(dataId, KeptLimits.noteOf(declaredRule)));
+        HistoryRule inForce = KeptLimits.apply(declaredRule, catalog.note(dataId, ""));
+        catalog.note(dataId, KeptLimits.noteOf(inForce));
+        return inForce;
     }
 
     void append(long publication, Uri topic, byte[] body, CompletableFuture<Void> stored) {

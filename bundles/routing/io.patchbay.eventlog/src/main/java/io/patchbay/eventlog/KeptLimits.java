@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 
 /**
  * Keeps a restored backup from shortening a log. The limits of the rule's latest revision are noted
- * in the catalog, which a restore does not roll back. Only a later revision can lower them.
+ * in the catalog, which a restore does not roll back. Only a later {@linkplain
+ * HistoryRule#confirmedRevision confirmed revision} can lower them.
  */
 final class KeptLimits {
     private static final Pattern NOTE =
@@ -30,10 +31,12 @@ final class KeptLimits {
                         rule.age().toMillis());
     }
 
-    /** Returns the rule with limits that are no lower than those of the latest note. */
+    /** Returns the rule with limits that are no lower than those of a note, unless confirmed. */
     static HistoryRule apply(HistoryRule rule, String note) {
         Matcher fields = NOTE.matcher(note);
-        if (rule.revision() == 0 || !fields.matches()) {
+        if (rule.revision() == 0
+                || !fields.matches()
+                || rule.confirmedRevision() > Long.parseUnsignedLong(fields.group(1), 16)) {
             return rule;
         }
         long events = Math.min(Long.parseLong(fields.group(2)), HistoryRule.UNLIMITED_EVENTS);
@@ -47,7 +50,8 @@ final class KeptLimits {
                         ? Duration.ZERO
                         : Duration.ofMillis(Math.max(rule.age().toMillis(), ageMillis)),
                 rule.isDurable(),
-                rule.revision());
+                rule.revision(),
+                rule.confirmedRevision());
     }
 
     /** Describes the limits with the keys of a rule. */

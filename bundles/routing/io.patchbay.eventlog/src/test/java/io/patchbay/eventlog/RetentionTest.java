@@ -34,7 +34,8 @@ class RetentionTest {
     private SimulatedNode b;
 
     private static HistoryRule rule(int events, long revision) {
-        return new HistoryRule(LOG.match(), LOG.uri(), events, 1 << 20, MAX_AGE, false, revision);
+        return new HistoryRule(LOG.match(), LOG.uri(), events, 1 << 20, MAX_AGE, false)
+                .withRevisions(revision, 0);
     }
 
     private void startCluster(int size) {
@@ -176,7 +177,7 @@ class RetentionTest {
     }
 
     @Test
-    void keepsLimitsAfterRestoreUntilNextEdit() {
+    void keepsLimitsAfterRestoreUntilLowerOnesAreConfirmed() {
         startCluster(2);
         publish(a, 10);
         cluster.rule = rule(3, 4);
@@ -199,7 +200,17 @@ class RetentionTest {
                 .asString()
                 .contains("events_max 100");
 
-        cluster.rule = rule(3, 6);
+        // An edit of the restored rule, a restore of that backup again, and one of a later rule.
+        for (HistoryRule unconfirmed : List.of(rule(4, 6), rule(3, 4), rule(3, 7))) {
+            cluster.rule = unconfirmed;
+            cluster.nodes.forEach(SimulatedNode::loadLogs);
+            cluster.advance(Duration.ofSeconds(2));
+
+            assertThat(cluster.nodes).allMatch(node -> node.heldEvents() == 10);
+            assertThat(problems(ProblemKind.HISTORY_LIMITS_KEPT)).hasSize(1);
+        }
+
+        cluster.rule = rule(3, 8).withRevisions(8, 8);
         cluster.nodes.forEach(SimulatedNode::loadLogs);
         cluster.advance(Duration.ofSeconds(2));
 

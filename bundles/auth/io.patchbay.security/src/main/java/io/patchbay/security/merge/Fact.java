@@ -62,6 +62,19 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
         return name(HISTORY, rule.match().wireName() + " " + rule.uri());
     }
 
+    /**
+     * Returns the name under which the history records the changes of a rule that may delete
+     * events. The name depends on the history of the store, so that a backup confirms nothing.
+     */
+    public static String confirmationOf(HistoryRule rule, String storeHistoryId) {
+        return "!" + Integer.toHexString(storeHistoryId.hashCode()) + " " + nameOf(rule);
+    }
+
+    /** Returns the name of the fact to which an entry of the history belongs. */
+    static String subjectOf(String entry) {
+        return entry.startsWith("!") ? entry.substring(entry.indexOf(' ') + 1) : entry;
+    }
+
     /** Returns the name of a fact. Long members, which include private keys, are hashed. */
     public static String name(String field, @Nullable String member) {
         if (member == null) {

@@ -104,7 +104,7 @@ public record FactHistory(Map<String, Changes> byFact, long prunedUpTo) {
     FactHistory prune(Set<String> currentFacts) {
         List<String> expired =
                 byFact.keySet().stream()
-                        .filter(fact -> !currentFacts.contains(fact))
+                        .filter(fact -> !currentFacts.contains(Fact.subjectOf(fact)))
                         .filter(fact -> !fact.equals(Fact.assignmentOf(fact)))
                         .sorted(
                                 Comparator.<String>comparingLong(fact -> -of(fact).latest())

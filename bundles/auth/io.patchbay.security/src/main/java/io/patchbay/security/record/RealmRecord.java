@@ -258,10 +258,6 @@ public record RealmRecord(
     }
 
     private static boolean lowersLimit(HistoryRule old, HistoryRule rule) {
-        boolean lowersAge =
-                !rule.age().isZero() && (old.age().isZero() || rule.age().compareTo(old.age()) < 0);
-        return rule.match() == old.match()
-                && rule.uri().equals(old.uri())
-                && (lowersAge || rule.events() < old.events() || rule.bytes() < old.bytes());
+        return rule.hasPatternOf(old) && rule.hasLowerLimitThan(old);
     }
 }

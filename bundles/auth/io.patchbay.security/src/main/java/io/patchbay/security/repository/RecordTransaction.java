@@ -146,7 +146,7 @@ public final class RecordTransaction implements RecordView {
         fallback.ifPresent(value -> stored.fallbacks.put(id, value));
     }
 
-    /** Gives history rules a new revision, which puts their limits in force after a restore. */
+    /** Confirms the limits of history rules, which puts them in force after a restore. */
     public void reassertHistoryRules(RecordId realm, List<HistoryRule> rules) {
         reassertFacts(realm, rules.stream().map(Fact::nameOf).collect(Collectors.toSet()));
     }

@@ -5,15 +5,19 @@ import io.patchbay.security.merge.FactHistory;
 import io.patchbay.security.merge.RecordEnvelope;
 import io.patchbay.security.merge.RecordEnvelope.Lineage;
 import io.patchbay.security.merge.RecordFacts;
+import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRevision;
 import io.patchbay.security.repository.Incarnation.Reference;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.store.WriteOrigin;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -70,8 +74,47 @@ record RecordWriter(
         }
         RecordFacts seen = RecordFacts.known(id, previous).orElseThrow();
         Set<String> changed = update(current, id, facts, seen, next, reasserted);
-        return facts.toEnvelope(lineage, record(previous.history(), changed, isSelfService))
-                .encode();
+        FactHistory history = record(previous.history(), changed, isSelfService);
+        if (id.map().equals(RecordId.REALMS)) {
+            history = confirmLimits(history, rulesOf(id, previous), rulesOf(id, plain), reasserted);
+        }
+        return facts.toEnvelope(lineage, history).encode();
+    }
+
+    private static List<HistoryRule> rulesOf(RecordId realm, RecordEnvelope envelope) {
+        return RecordView.parse(realm, envelope.payload(), RealmRecord::read).rules().history();
+    }
+
+    /**
+     * Records the {@link HistoryRule#confirmedRevision} of the rules that are new, lowered or
+     * reasserted. The management API and the realm file have asked for confirmation by now.
+     */
+    private FactHistory confirmLimits(
+            FactHistory history,
+            List<HistoryRule> before,
+            List<HistoryRule> after,
+            Set<String> reasserted) {
+        Map<String, HistoryRule> previous = byFactName(before);
+        var byFact = new HashMap<>(history.byFact());
+        byFactName(after)
+                .forEach(
+                        (name, rule) -> {
+                            HistoryRule old = previous.get(name);
+                            if (old == null
+                                    || rule.hasLowerLimitThan(old)
+                                    || reasserted.contains(name)) {
+                                String entry = Fact.confirmationOf(rule, stored.historyId());
+                                long revision = history.of(name).latest();
+                                byFact.put(entry, history.of(entry).followedBy(revision));
+                            }
+                        });
+        return new FactHistory(byFact, history.prunedUpTo());
+    }
+
+    /** Of two rules for one pattern, the first is in force. */
+    private static Map<String, HistoryRule> byFactName(List<HistoryRule> rules) {
+        return rules.stream()
+                .collect(Collectors.toMap(Fact::nameOf, rule -> rule, (first, second) -> first));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.patchbay.security.repository;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.security.merge.Fact;
+import io.patchbay.security.merge.FactHistory;
 import io.patchbay.security.merge.RecordEnvelope;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
@@ -216,19 +217,23 @@ public final class SecurityRepository implements RecordView {
         if (envelope == null || envelope.isDeleted()) {
             return realm;
         }
+        String historyId = stored.historyId();
         // The record may have changed meanwhile, and a revision must stay with its own limits.
         return realm.withHistory(
                 RecordView.parse(id, envelope.payload(), RealmRecord::read)
                         .rules()
                         .history()
                         .stream()
-                        .map(rule -> rule.withRevision(revisionOf(rule, envelope)))
+                        .map(rule -> withRevisions(rule, envelope.history(), historyId))
                         .toList());
     }
 
     /** A rule that is as old as its realm has no recorded change. */
-    private static long revisionOf(HistoryRule rule, RecordEnvelope realm) {
-        return Math.max(1, realm.history().of(Fact.nameOf(rule)).latest());
+    private static HistoryRule withRevisions(
+            HistoryRule rule, FactHistory history, String historyId) {
+        return rule.withRevisions(
+                Math.max(1, history.of(Fact.nameOf(rule)).latest()),
+                history.of(Fact.confirmationOf(rule, historyId)).latest());
     }
 
     /** Returns the IDs of a map's corrupt records. */

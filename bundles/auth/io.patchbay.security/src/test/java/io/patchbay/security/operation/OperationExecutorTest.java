@@ -11,6 +11,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -240,27 +241,30 @@ class OperationExecutorTest {
     }
 
     @Test
-    void revisesHistoryRuleOnlyByItsEditOrConfirmation() {
+    void confirmsHistoryLimitsOnlyByAdditionOrWithForce() {
         join(realms.update(REALM, historyRule("events_max", 10)));
-        long first = revisionOfRule();
+        HistoryRule added = storedRule();
+        assertThat(added.confirmedRevision()).isEqualTo(added.revision()).isGreaterThan(1);
+
         join(realms.update(REALM, Map.of("description", "x"), true));
-        assertThat(revisionOfRule()).isEqualTo(first).isPositive();
+        assertThat(storedRule()).isEqualTo(added);
 
         join(realms.update(REALM, historyRule("events_max", 20)));
-        long second = revisionOfRule();
-        join(realms.update(REALM, Map.of(), true));
+        assertThat(storedRule().revision()).isGreaterThan(added.revision());
+        assertThat(storedRule().confirmedRevision()).isEqualTo(added.revision());
 
-        assertThat(second).isGreaterThan(first).isLessThan(revisionOfRule());
+        for (Map<String, Object> forced :
+                List.of(Map.<String, Object>of(), historyRule("events_max", 5))) {
+            long previous = storedRule().revision();
+            join(realms.update(REALM, forced, true));
+            assertThat(storedRule().confirmedRevision())
+                    .isEqualTo(storedRule().revision())
+                    .isGreaterThan(previous);
+        }
     }
 
-    private long revisionOfRule() {
-        return fixture.directory()
-                .find(REALM)
-                .orElseThrow()
-                .rules()
-                .history()
-                .getFirst()
-                .revision();
+    private HistoryRule storedRule() {
+        return fixture.directory().find(REALM).orElseThrow().rules().history().getFirst();
     }
 
     @Test

@@ -43,7 +43,7 @@ public enum ProblemKind {
     /** A log keeps higher limits than those of its restored rule. Subject: as above. */
     HISTORY_LIMITS_KEPT(
             Severity.WARNING,
-            "give the rule all limits of the log in one edit, because any edit of the rule puts its limits in force, or confirm the lower ones with 'patchbay realm update REALM --force', which deletes events"),
+            "give the rule the limits of the log, or confirm the lower ones with 'patchbay realm update REALM --force', which deletes events"),
 
     /** The node is not ready, because it lacks data. Subject: history, bridge or store. */
     DATA_INCOMPLETE(
