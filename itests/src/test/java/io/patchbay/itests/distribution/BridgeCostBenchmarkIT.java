@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class BridgeCostBenchmarkIT {
     private static final int RECORDS = Integer.getInteger("benchmark.records", 500_000);
-    private static final int ROUNDS = Integer.getInteger("benchmark.rounds", 3);
+    private static final int ROUNDS = Integer.getInteger("benchmark.rounds", 4);
     private static final int TOPICS = Integer.getInteger("benchmark.topics", 10);
     private static final int BURST = 300;
     private static final int UNACKNOWLEDGED = 2000;
@@ -113,7 +113,7 @@ class BridgeCostBenchmarkIT {
 
     /** The rounds before the last one warm up the JVMs. */
     @Test
-    void comparesCpuTime() throws Exception {
+    void comparesCpuTime(@TempDir Path folder) throws Exception {
         kafka.create(List.of("cpu"));
         double plain =
                 Double.parseDouble(
@@ -122,6 +122,7 @@ class BridgeCostBenchmarkIT {
                                         "-Xmx256m",
                                         "-Dbenchmark.records=" + RECORDS,
                                         "-Dbenchmark.rounds=" + ROUNDS,
+                                        "-Dpatchbay.base=" + folder,
                                         "-cp",
                                         System.getProperty("java.class.path"),
                                         PlainProducer.class.getName(),
