@@ -64,10 +64,10 @@ public record Fact(String field, @Nullable String member, @Nullable Object value
 
     /**
      * Returns the name under which the history records the changes of a rule that may delete
-     * events. The name depends on the history of the store, so that a backup confirms nothing.
+     * events. The name depends on the cluster, so that the backup of another one confirms nothing.
      */
-    public static String confirmationOf(HistoryRule rule, String storeHistoryId) {
-        return "!" + Integer.toHexString(storeHistoryId.hashCode()) + " " + nameOf(rule);
+    public static String confirmationOf(HistoryRule rule, String clusterId) {
+        return "!" + Integer.toHexString(clusterId.hashCode()) + " " + nameOf(rule);
     }
 
     /** Returns the name of the fact to which an entry of the history belongs. */

@@ -23,11 +23,13 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -137,11 +139,8 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                 (transaction, events) -> {
                     RealmDefinition definition = readUpdate(transaction, uri, data);
                     RealmRecord realm = SigningKeyProvider.ensureKey(definition.realm());
-                    if (!force
-                            && transaction
-                                    .realm(uri)
-                                    .filter(realm::lowersHistoryLimitOf)
-                                    .isPresent()) {
+                    Optional<RealmRecord> stored = transaction.realm(uri);
+                    if (!force && stored.filter(realm::lowersHistoryLimitOf).isPresent()) {
                         throw ManagementError.exception(
                                 INVALID_VALUE,
                                 "a lower history limit deletes events; confirm it with 'force'");
@@ -152,9 +151,12 @@ public record RealmOperations(OperationExecutor executor, AsyncPasswordHasher ha
                             RealmRecord.FIELDS.stream().filter(data::containsKey));
                     // Beside a change, force confirms only that change. Reasserting the other
                     // rules would lower their logs' limits, and override concurrent edits.
-                    if (force && data.isEmpty()) {
-                        transaction.reassertHistoryRules(
-                                RecordId.realm(uri), realm.rules().history());
+                    if (force) {
+                        var confirmed = new ArrayList<>(realm.rules().history());
+                        if (!data.isEmpty()) {
+                            stored.ifPresent(old -> confirmed.removeAll(old.rules().history()));
+                        }
+                        transaction.reassertHistoryRules(RecordId.realm(uri), confirmed);
                     }
                     putContents(transaction, events, definition, data, hashes);
                     UnsecuredRealmSources.update(transaction, events, realm, data);

@@ -411,6 +411,11 @@ public final class RecordTransaction implements RecordView {
         }
 
         @Override
+        public String clusterId() {
+            return base.clusterId();
+        }
+
+        @Override
         public String historyId() {
             return base.historyId();
         }

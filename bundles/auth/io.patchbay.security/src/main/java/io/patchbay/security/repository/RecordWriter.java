@@ -103,7 +103,7 @@ record RecordWriter(
                             if (old == null
                                     || rule.hasLowerLimitThan(old)
                                     || reasserted.contains(name)) {
-                                String entry = Fact.confirmationOf(rule, stored.historyId());
+                                String entry = Fact.confirmationOf(rule, stored.clusterId());
                                 long revision = history.of(name).latest();
                                 byFact.put(entry, history.of(entry).followedBy(revision));
                             }

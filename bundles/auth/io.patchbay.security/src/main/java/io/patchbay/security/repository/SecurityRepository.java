@@ -217,23 +217,23 @@ public final class SecurityRepository implements RecordView {
         if (envelope == null || envelope.isDeleted()) {
             return realm;
         }
-        String historyId = stored.historyId();
+        String clusterId = stored.clusterId();
         // The record may have changed meanwhile, and a revision must stay with its own limits.
         return realm.withHistory(
                 RecordView.parse(id, envelope.payload(), RealmRecord::read)
                         .rules()
                         .history()
                         .stream()
-                        .map(rule -> withRevisions(rule, envelope.history(), historyId))
+                        .map(rule -> withRevisions(rule, envelope.history(), clusterId))
                         .toList());
     }
 
     /** A rule that is as old as its realm has no recorded change. */
     private static HistoryRule withRevisions(
-            HistoryRule rule, FactHistory history, String historyId) {
+            HistoryRule rule, FactHistory history, String clusterId) {
         return rule.withRevisions(
                 Math.max(1, history.of(Fact.nameOf(rule)).latest()),
-                history.of(Fact.confirmationOf(rule, historyId)).latest());
+                history.of(Fact.confirmationOf(rule, clusterId)).latest());
     }
 
     /** Returns the IDs of a map's corrupt records. */

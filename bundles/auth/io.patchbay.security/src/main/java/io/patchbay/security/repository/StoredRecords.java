@@ -24,6 +24,11 @@ interface StoredRecords {
     /** Returns the IDs of a map's corrupt records. */
     Set<RecordId> corruptIds(String map);
 
+    /** Returns the ID of the cluster, which a restore does not change. */
+    default String clusterId() {
+        return "";
+    }
+
     /** Returns an ID that changes when a restore or a new store may have removed records. */
     default String historyId() {
         return "";
@@ -53,6 +58,11 @@ interface StoredRecords {
                         .forEach(
                                 prefix,
                                 (key, value) -> visitor.accept(new RecordId(map, key), value));
+            }
+
+            @Override
+            public String clusterId() {
+                return store.clusterId();
             }
 
             @Override

@@ -254,7 +254,10 @@ class OperationExecutorTest {
         assertThat(storedRule().confirmedRevision()).isEqualTo(added.revision());
 
         for (Map<String, Object> forced :
-                List.of(Map.<String, Object>of(), historyRule("events_max", 5))) {
+                List.of(
+                        Map.<String, Object>of(),
+                        historyRule("events_max", 5),
+                        historyRule("events_max", 6))) {
             long previous = storedRule().revision();
             join(realms.update(REALM, forced, true));
             assertThat(storedRule().confirmedRevision())

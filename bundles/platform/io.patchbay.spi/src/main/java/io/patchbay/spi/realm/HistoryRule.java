@@ -18,7 +18,7 @@ import java.time.Duration;
  *     backup is restored; 0 if it is unknown
  * @param confirmedRevision the latest revision with which an operator has accepted that the limits
  *     delete events, by adding the rule or by lowering or confirming its limits; 0 if there was
- *     none since the last restore
+ *     none in this cluster
  */
 public record HistoryRule(
         MatchPolicy match,

@@ -865,6 +865,8 @@ public final class DataCatalog implements AutoCloseable {
         }
         var lines = new ArrayList<Map<String, ?>>();
         purges.forEach((key, purge) -> lines.add(Map.of("key", key, "purge", purge.format())));
+        entries.forEach((id, entry) -> lines.add(toJson(id, entry)));
+        // Last, or the copies of entries that fail to load would pass for new and complete ones.
         lifecycle
                 .inheritance()
                 .map(
@@ -875,7 +877,6 @@ public final class DataCatalog implements AutoCloseable {
                                         "inherited",
                                         List.copyOf(it.inherited())))
                 .ifPresent(lines::add);
-        entries.forEach((id, entry) -> lines.add(toJson(id, entry)));
         String text =
                 lines.stream()
                         .map(line -> new String(Json.write(line), StandardCharsets.UTF_8))
