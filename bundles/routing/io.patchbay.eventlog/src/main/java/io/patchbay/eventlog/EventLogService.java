@@ -496,7 +496,13 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
 
     @Override
     public void read(HistoryCall call, List<LogId> ids, MatchPolicy match, Uri pattern) {
-        new ReadProcedures(this, call).read(ReadRequest.of(call, ids, match, pattern));
+        ReadRequest request = ReadRequest.of(call, ids, match, pattern);
+        BackwardRequest backward = BackwardRequest.of(call, request);
+        if (backward == null) {
+            new ReadProcedures(this, call).read(request);
+        } else {
+            new ReadProcedures(this, call).read(backward);
+        }
     }
 
     /** Reads the events after a position. Canceling the future ends the wait. */
@@ -588,13 +594,23 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
 
     CompletableFuture<EventPage> query(EventQuery query, EventReader reader) {
         return submitRequest(
+                result -> search(require(query.log()), new LogSearch(query, null, reader, result)));
+    }
+
+    /** Reads the events before the position of a request, newest first. */
+    CompletableFuture<EventPage> read(BackwardRequest request, EventReader reader) {
+        return submitRequest(
                 result -> {
-                    EventLog log = require(query.log());
-                    var search = new LogSearch(query, reader, result);
-                    log.search(search);
-                    due.add(log);
-                    result.whenComplete((page, failure) -> submit(() -> log.cancel(search)));
+                    EventLog log = logFor(request.read(), request.before());
+                    EventQuery query = EventQuery.newest(log.id(), request.count());
+                    search(log, new LogSearch(query, request, reader, result));
                 });
+    }
+
+    private void search(EventLog log, LogSearch search) {
+        log.search(search);
+        due.add(log);
+        search.result.whenComplete((page, failure) -> submit(() -> log.cancel(search)));
     }
 
     @Override

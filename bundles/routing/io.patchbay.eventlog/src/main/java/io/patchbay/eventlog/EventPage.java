@@ -7,8 +7,9 @@ import java.util.List;
 /**
  * The result of reading a log.
  *
- * @param position the position after the events; empty for a query
- * @param hasMore whether the reader has yet to catch up
+ * @param position the position from which to continue in the direction of the read; empty for a
+ *     query
+ * @param hasMore whether there may be further events in that direction
  * @param unreachableNodes the members that may hold events that this node lacks
  */
 record EventPage(

@@ -57,6 +57,11 @@ record EventQuery(
         }
     }
 
+    /** Returns the query for the newest events of a log. */
+    static EventQuery newest(LogId log, int limit) {
+        return new EventQuery(log, null, true, limit, Long.MIN_VALUE, Long.MAX_VALUE, Map.of());
+    }
+
     /** Parses a call. Crossbar has the limit as second argument, and returns the newest first. */
     static EventQuery of(HistoryCall call, LogId log, boolean followsCrossbar) {
         long from =

@@ -17,18 +17,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Runs an {@link EventQuery}, one segment per step. A log has no index, so it first looks for the
- * publications that bound the range, from the newest segment on. Confined to the thread of the
- * logs.
+ * Runs an {@link EventQuery} or a {@link BackwardRequest}, one segment per step. Publications have
+ * no index, so it first looks for those that bound the range, from the newest segment on. Confined
+ * to the thread of the logs.
  */
 final class LogSearch {
     private static final int MAX_RESULT_BYTES = 1 << 20;
 
     final CompletableFuture<EventPage> result;
     private final EventQuery query;
+    private final @Nullable BackwardRequest backward;
     private final EventReader reader;
     private final Map<Bound, LogEntry> bounds = new EnumMap<>(Bound.class);
     private final Deque<Segment> segments = new ArrayDeque<>();
@@ -49,8 +51,16 @@ final class LogSearch {
 
     private record Segment(StreamId stream, long start, long end) {}
 
-    LogSearch(EventQuery query, EventReader reader, CompletableFuture<EventPage> result) {
+    /**
+     * @param backward restricts the query to its pattern and to the events before its position
+     */
+    LogSearch(
+            EventQuery query,
+            @Nullable BackwardRequest backward,
+            EventReader reader,
+            CompletableFuture<EventPage> result) {
         this.query = query;
+        this.backward = backward;
         this.reader = reader;
         this.result = result;
         this.order = query.isReverse() ? LogEntry.ORDER.reversed() : LogEntry.ORDER;
@@ -97,14 +107,35 @@ final class LogSearch {
         phase = next;
         var newestFirst = new ArrayList<Segment>();
         for (LogStream stream : storage.streams().reversed()) {
-            long end = stream.end();
+            long end = Math.min(stream.end(), endIn(stream, storage));
             for (long start : stream.segmentStarts().reversed()) {
-                newestFirst.add(new Segment(stream.id(), start, end));
-                end = start;
+                if (start < end) {
+                    newestFirst.add(new Segment(stream.id(), start, end));
+                    end = start;
+                }
             }
         }
         segments.clear();
         segments.addAll(isNewestFirst ? newestFirst : newestFirst.reversed());
+    }
+
+    /** Nothing precedes a position of a deleted log. */
+    private long endIn(LogStream stream, LogStorage storage) {
+        Position before = backward == null ? null : backward.before();
+        if (before == null) {
+            return Long.MAX_VALUE;
+        }
+        return before.log() == storage.key() ? before.endIn(stream.id()) : 0;
+    }
+
+    /** Returns a function from an offset to the first one from there on that may be wanted. */
+    private LongUnaryOperator skipperOf(LogStream stream, LogStorage storage) {
+        int key =
+                backward == null
+                        ? TopicKeys.ANY
+                        : storage.keys()
+                                .ofPattern(backward.read().match(), backward.read().topic());
+        return key == TopicKeys.ANY ? LongUnaryOperator.identity() : stream.lookUp(key)::next;
     }
 
     private void scan(Segment segment, LogStorage storage) throws IOException {
@@ -113,11 +144,18 @@ final class LogSearch {
             return;
         }
         boolean isExhausted = false;
-        try (var events =
-                stream.read(Math.max(segment.start, stream.start()), segment.end - segment.start)) {
-            for (LogEntry entry = events.next();
-                    entry != null && entry.offset() < segment.end;
-                    entry = events.next()) {
+        LongUnaryOperator skipper = skipperOf(stream, storage);
+        long offset = skipper.applyAsLong(Math.max(segment.start, stream.start()));
+        if (offset >= segment.end) {
+            return;
+        }
+        try (var events = stream.read(offset, segment.end - offset)) {
+            while (offset < segment.end) {
+                LogEntry entry = events.nextFrom(offset);
+                if (entry == null || entry.offset() >= segment.end) {
+                    break;
+                }
+                offset = skipper.applyAsLong(entry.end());
                 if (phase == Phase.FINDING_BOUNDS) {
                     findBounds(entry);
                 } else if (isFull() && order.compare(entry, matches.last()) > 0) {
@@ -187,7 +225,9 @@ final class LogSearch {
             }
         }
         List<LoggedEvent> events = matches.stream().map(LogEntry::event).toList();
-        result.complete(new EventPage(events, "", false, nodes.unreachable()));
+        Position before = backward == null ? null : backward.before();
+        String earlier = before == null ? "" : before.before(matches).format();
+        result.complete(new EventPage(events, earlier, isFull(), nodes.unreachable()));
     }
 
     private static boolean isRetained(@Nullable LogEntry entry, LogStorage storage) {

@@ -553,6 +553,12 @@ final class LogStream implements AutoCloseable {
             return null;
         }
 
+        /** Like {@link #next}, but first skips forward to the offset of a record. */
+        @Nullable LogEntry nextFrom(long offset) throws IOException {
+            records.seek(offset);
+            return next();
+        }
+
         /** Returns the record at an untrusted offset, or {@code null} if none begins there. */
         @Nullable JournalRecord recordAt(long offset) throws IOException {
             records.seek(offset);

@@ -50,6 +50,11 @@ record Position(long log, SortedMap<Long, Mark> marks) {
      * @throws WampException if the text is not a position
      */
     static Position parse(String text) {
+        return parse("after", text);
+    }
+
+    /** Like {@link #parse(String)}, for the argument with the given name. */
+    static Position parse(String keyword, String text) {
         try {
             var buffer = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
             if (buffer.get() == VERSION) {
@@ -67,7 +72,7 @@ record Position(long log, SortedMap<Long, Mark> marks) {
         }
         throw Errors.of(
                 WampError.INVALID_ARGUMENT,
-                "argument 'after' is not the position of an earlier result");
+                "argument '" + keyword + "' is not the position of an earlier result");
     }
 
     /** Returns the form for clients, in URL-safe Base64. */
@@ -92,6 +97,24 @@ record Position(long log, SortedMap<Long, Mark> marks) {
             advanced.put(entry.stream().origin(), new Mark(entry.stream().epoch(), entry.end()));
         }
         return new Position(log, advanced);
+    }
+
+    /** Returns the position before the entries, which precede this position, newest first. */
+    Position before(Iterable<LogEntry> entries) {
+        var moved = new TreeMap<>(marks);
+        for (LogEntry entry : entries) {
+            moved.put(entry.stream().origin(), new Mark(entry.stream().epoch(), entry.offset()));
+        }
+        return new Position(log, moved);
+    }
+
+    /** Returns the offset up to which this position includes a stream. */
+    long endIn(StreamId stream) {
+        Mark mark = marks.getOrDefault(stream.origin(), Mark.NONE);
+        if (stream.epoch() == mark.epoch) {
+            return mark.offset;
+        }
+        return stream.epoch() < mark.epoch ? Long.MAX_VALUE : 0;
     }
 
     /** Returns a copy whose marks are at least those of another position in the same streams. */

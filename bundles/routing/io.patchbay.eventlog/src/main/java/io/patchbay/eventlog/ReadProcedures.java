@@ -51,11 +51,47 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
     }
 
     private void onPage(ReadRequest request, EventPage page) {
-        if (!tryRespond(page)) {
+        if (!tryRespond(page, Map.of())) {
             switch (page.events().size()) {
                 case 0 -> throw tooLarge();
-                case 1 -> throw undeliverableEvent(page.position());
+                case 1 -> throw undeliverableEvent(page.position(), Map.of());
                 default -> read(request.withLimit(page.events().size() / 2));
+            }
+        }
+    }
+
+    void read(BackwardRequest request) {
+        Position before = request.before();
+        int length =
+                request.read().topic().toString().length()
+                        + (before == null ? 0 : before.format().length());
+        if (before == null) {
+            // A forward read finds the end of the log, after waiting for the other nodes.
+            call.await(
+                    length,
+                    () -> logs.read(request.read(), call),
+                    end -> read(request.withBefore(Position.parse(end.position()))));
+        } else {
+            call.await(
+                    length,
+                    () -> logs.read(request, call),
+                    page -> onPage(request, before.format(), page));
+        }
+    }
+
+    private void onPage(BackwardRequest request, String end, EventPage newestFirst) {
+        var page =
+                new EventPage(
+                        newestFirst.events().reversed(),
+                        end,
+                        false,
+                        newestFirst.unreachableNodes());
+        Map<String, Object> earlier = Map.of("earlier", newestFirst.position());
+        if (!tryRespond(page, newestFirst.hasMore() ? earlier : Map.of())) {
+            switch (page.events().size()) {
+                case 0 -> throw tooLarge();
+                case 1 -> throw undeliverableEvent(end, earlier);
+                default -> read(request.withCount(page.events().size() / 2));
             }
         }
     }
@@ -66,21 +102,26 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
     }
 
     /** Returns a gap, which is the one error after which every reader moves on. */
-    private static WampException undeliverableEvent(String positionAfterEvent) {
+    private static WampException undeliverableEvent(
+            String positionAfterEvent, Map<String, Object> otherKeywords) {
+        var keywords = new HashMap<>(otherKeywords);
+        keywords.put("position", positionAfterEvent);
+        keywords.put("oldest", positionAfterEvent);
         return new WampException(
                 Errors.GAP,
                 Payload.of(
                         List.of("the next event is too large or too deeply nested for the caller"),
-                        Map.of("position", positionAfterEvent, "oldest", positionAfterEvent)));
+                        keywords));
     }
 
-    private boolean tryRespond(EventPage page) {
+    private boolean tryRespond(EventPage page, Map<String, Object> otherFields) {
         try (DecodeBudget budget = call.openDecodeBudget()) {
             var result = new LinkedHashMap<String, Object>();
             result.put("events", format(page, ReadProcedures::addPageFields, budget));
             result.put("position", page.position());
             result.put("more", page.hasMore());
             result.put("unreachable", page.unreachableNodes());
+            result.putAll(otherFields);
             return call.tryRespond(Dict.EMPTY, Payload.of(result));
         } catch (DecodeLimitException e) {
             // A lack of memory must not make the reader skip the event.

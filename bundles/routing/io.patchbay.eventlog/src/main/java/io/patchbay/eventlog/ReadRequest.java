@@ -8,6 +8,8 @@ import io.patchbay.spi.realm.RealmQuotas;
 import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.ValueFormatter;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,18 +45,31 @@ record ReadRequest(
     /** The position after the newest event. */
     static final String LATEST = "latest";
 
+    private static final List<String> KEYWORDS =
+            List.of("after", "start", "last", "before", "match", "limit", "wait", "name");
+
     private static final int MAX_POSITION_LENGTH = 16 << 10;
     private static final long DEFAULT_WAIT_MILLIS = 30_000;
     private static final long MAX_WAIT_MILLIS = 60_000;
 
     /** Parses the keyword arguments of {@code wamp.history.read}. */
     static ReadRequest of(HistoryCall call, List<LogId> logs, MatchPolicy match, Uri topic) {
+        for (String keyword : call.keywords()) {
+            if (!KEYWORDS.contains(keyword)) {
+                throw Errors.of(
+                        WampError.INVALID_ARGUMENT,
+                        "unknown keyword %s, expected one of %s"
+                                .formatted(
+                                        ValueFormatter.format(keyword, 40),
+                                        String.join(", ", KEYWORDS)));
+            }
+        }
         Object name = call.argument("name");
         return new ReadRequest(
                 logs,
                 match,
                 topic,
-                after(call.argument("after")),
+                position(call, "after"),
                 start(call.argument("start"), name != null),
                 EventQuery.limit(call.argument("limit"), EventQuery.MAX_EVENTS),
                 timeout(call.argument("wait")),
@@ -62,13 +77,15 @@ record ReadRequest(
                 call.realm().rules().quotas());
     }
 
-    private static @Nullable String after(@Nullable Object value) {
+    /** Returns the text of a position, or {@code null} if the keyword is absent. */
+    static @Nullable String position(HistoryCall call, String keyword) {
+        Object value = call.argument(keyword);
         if (value == null
                 || (value instanceof String text && text.length() <= MAX_POSITION_LENGTH)) {
             return (String) value;
         }
         throw invalidArgument(
-                "after", value, "a string of at most " + MAX_POSITION_LENGTH + " characters");
+                keyword, value, "a string of at most " + MAX_POSITION_LENGTH + " characters");
     }
 
     /** A durable subscription has no default, so that its expiry is reported as a gap. */

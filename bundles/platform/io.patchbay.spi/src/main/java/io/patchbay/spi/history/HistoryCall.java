@@ -10,6 +10,7 @@ import io.patchbay.wamp.format.DecodeBudget;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,6 +33,9 @@ public interface HistoryCall extends EventReader {
 
     /** Returns an untrusted keyword argument, or {@code null} if it is absent. */
     @Nullable Object argument(String keyword);
+
+    /** Returns the untrusted names of the keyword arguments. */
+    Set<String> keywords();
 
     Identity identity();
 

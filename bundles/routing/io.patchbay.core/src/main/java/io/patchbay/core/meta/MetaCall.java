@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -119,6 +120,10 @@ final class MetaCall {
 
     @Nullable Object get(String keyword) {
         return kwargs.get(keyword);
+    }
+
+    Set<String> keywords() {
+        return kwargs.keySet();
     }
 
     long id(int index, String name) {

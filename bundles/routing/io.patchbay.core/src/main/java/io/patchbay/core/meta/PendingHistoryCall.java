@@ -26,6 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -83,6 +84,11 @@ final class PendingHistoryCall implements HistoryCall {
     @Override
     public @Nullable Object argument(String keyword) {
         return call.get(keyword);
+    }
+
+    @Override
+    public Set<String> keywords() {
+        return call.keywords();
     }
 
     @Override

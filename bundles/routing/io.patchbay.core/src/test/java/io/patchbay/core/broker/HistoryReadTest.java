@@ -52,7 +52,7 @@ class HistoryReadTest {
     private final TestClient alice = kit.joinAs(1, "alice", "staff");
     private EventLogFixture logs;
 
-    private record Page(List<Object> values, String position, boolean hasMore) {}
+    private record Page(List<Object> values, String position, boolean hasMore, String earlier) {}
 
     @BeforeEach
     void startEventLogs(@TempDir Path directory) {
@@ -97,7 +97,8 @@ class HistoryReadTest {
                                                 ((List<?>) ((Map<?, ?>) event).get("args"))
                                                         .getFirst())
                                 .toList();
-        return new Page(values, page.string("position"), page.bool("more", true));
+        return new Page(
+                values, page.string("position"), page.bool("more", true), page.string("earlier"));
     }
 
     private static Page read(TestClient client, Object... keywords) {
@@ -141,6 +142,67 @@ class HistoryReadTest {
         assertThat(third.values).containsExactly(3L);
         assertThat(third.hasMore).isFalse();
         assertThat(page(alice).values).containsExactly(5L);
+    }
+
+    @Test
+    void startsWithLastEventsAndContinuesInBothDirections() {
+        for (long value = 1; value <= 5; value++) {
+            publish(value);
+            publish("com.example.other", Dict.EMPTY, -value);
+        }
+        publish(TOPIC, Dict.of("eligible_authid", List.of("bob")), "private");
+
+        Page last = read(alice, "last", 2L, "after", null);
+        publish(6L);
+        Page middle = read(alice, "last", 2L, "before", last.earlier);
+        Page first = read(alice, "last", 2L, "before", middle.earlier);
+
+        assertThat(last.values).containsExactly(4L, 5L);
+        assertThat(middle.values).containsExactly(2L, 3L);
+        assertThat(first.values).containsExactly(1L);
+        assertThat(first.earlier).isNull();
+        assertThat(read(alice, "last", 2L, "after", last.position).values).containsExactly(6L);
+        call(alice, "com.example.", "match", "prefix", "last", 3L);
+        assertThat(page(alice).values).containsExactly(5L, -5L, 6L);
+    }
+
+    @Test
+    void pagesBackwardsThroughSeveralSegments() {
+        logs.configure(
+                "'history': [{'uri': 'com.example.', 'match': 'prefix', 'bytes_max': 1000000}]");
+        var expected = new ArrayList<Object>();
+        for (long value = 0; value < 40; value++) {
+            publish(value);
+            expected.add(value);
+            publish("com.example.other", Dict.EMPTY, "x".repeat(10_000));
+        }
+
+        Page page = read(alice, "last", 7L);
+        var values = new ArrayList<>(page.values);
+        while (page.earlier != null) {
+            page = read(alice, "last", 7L, "before", page.earlier);
+            values.addAll(0, page.values);
+        }
+
+        assertThat(values).isEqualTo(expected);
+    }
+
+    @Test
+    void rejectsUnknownAndConflictingKeywords() {
+        String position = read(alice).position;
+        for (Object[] keywords :
+                new Object[][] {
+                    {"reverse", true},
+                    {"last", 0L},
+                    {"last", 1L, "start", "earliest"},
+                    {"last", 1L, "name", "billing"},
+                    {"before", position, "after", position}
+                }) {
+            Message.Error error = error(alice, keywords);
+
+            assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
+            assertThat(error.payload().args().toString()).contains((String) keywords[0]);
+        }
     }
 
     @Test
@@ -420,6 +482,8 @@ class HistoryReadTest {
     @CsvSource({
         "after, AAAA",
         "after, '%'",
+        "before, AAAA",
+        "last, all",
         "start, now",
         "wait, soon",
         "limit, all",
