@@ -1,7 +1,7 @@
 import autobahn from '#autobahn';
 import type { Contracts, EventOf, FirstResult, Invocation, Match, Member, NoContracts, Request, Uris } from './contracts.js';
 import { readHistory } from './history.js';
-import { CONNECTION_LOST, hasUri, isTemporary, NOT_CONNECTED, Result, WampError } from './messages.js';
+import { CONNECTION_LOST, hasUri, isTemporary, NO_CALLEE, NOT_CONNECTED, Result, WampError } from './messages.js';
 import type {
   CallOptions, ClientOptions, HistoryOptions, PublishOptions, RegisterOptions, Status, SubscribeOptions,
 } from './options.js';
@@ -12,6 +12,11 @@ import { userUri, type UserUri } from './uri.js';
 const DEFAULT_TIMEOUT_MS = 30_000;
 /** A shorter session counts as a failed attempt, so that a router that ends each session is not flooded. */
 const STABLE_SESSION_MS = 5_000;
+/** Limits the pause of a call that waits for a callee to 1.6 s. */
+const MAX_CALLEE_BACKOFFS = 3;
+
+/** The errors of calls that have found no callee, as opposed to those that a procedure creates. */
+const unansweredCalls = new WeakSet<object>();
 
 type ResultOf<Table, Uri> = Result<Member<Table, Uri, 'result_args'>, Member<Table, Uri, 'result_kwargs'>>;
 type Awaitable<T> = T | Promise<T>;
@@ -86,9 +91,9 @@ export class Client<C extends Contracts = NoContracts> {
     topic: Uri, ...request: Request<C['topics'], Uri, PublishOptions>
   ): Promise<void> {
     const [args, kwargs, options] = request;
-    checkPayload(args, kwargs);
+    const length = measurePayload(args, kwargs);
     const session = await this.#awaitSession(this.#scope, DEFAULT_TIMEOUT_MS);
-    await session.request((wamp) => wamp.publish(topic, args, kwargs, { ...options, acknowledge: true }));
+    await session.request((wamp) => wamp.publish(topic, args, kwargs, { ...options, acknowledge: true }), length);
   }
 
   /**
@@ -120,9 +125,9 @@ export class Client<C extends Contracts = NoContracts> {
     handler: (invocation: Invocation<C, Uri>) => Awaitable<FirstResult<C['procedures'], Uri> | ResultOf<C['procedures'], Uri>>,
     options?: RegisterOptions,
   ): Promise<() => void> {
-    return this.#bind(uri, async (wamp) => {
+    return this.#bind(uri, async (wamp, _lifetime, session) => {
       const registration = await wamp.register(uri, async (args, kwargs, details) => {
-        const response = await respond(() => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
+        const response = await respond(session, () => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
           this.#report(error);
           return new WampError('wamp.error.runtime_error');
         });
@@ -214,19 +219,35 @@ export class Client<C extends Contracts = NoContracts> {
   }
 
   async #call(parent: Scope, uri: string, args: unknown, kwargs: unknown, options: CallOptions = {}) {
-    checkPayload(args, kwargs);
-    const { signal, timeout = DEFAULT_TIMEOUT_MS, ...others } = options;
+    const length = measurePayload(args, kwargs);
+    const { signal, timeout = DEFAULT_TIMEOUT_MS, waitForCallee, ...others } = options;
     const scope = new Scope(parent, signal);
+    const waiting = new Scope(scope);
+    const deadline = performance.now() + timeout;
+    if (waitForCallee && timeout > 0) void waiting.sleep(timeout).then(() => waiting.end());
     try {
-      const session = await this.#awaitSession(scope, timeout);
-      return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout }, scope));
+      for (let failures = 0; ; failures++) {
+        const remaining = failures === 0 || timeout === 0 ? timeout : Math.max(1, Math.ceil(deadline - performance.now()));
+        const session = await this.#awaitSession(scope, remaining);
+        try {
+          return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope, length));
+        } catch (error) {
+          if (!hasUri(error, ...NO_CALLEE)) throw error;
+          unansweredCalls.add(error as Error);
+          if (!waitForCallee) throw error;
+          await waiting.backOff(Math.min(failures, MAX_CALLEE_BACKOFFS));
+          if (waiting.reason) throw scope.reason ?? error;
+        }
+      }
     } finally {
       scope.end();
     }
   }
 
   /** Creates a binding in each session. Only the first refusal is thrown; later ones are reported and retried. */
-  #bind(uri: string, create: (wamp: autobahn.Session, lifetime: Scope) => Promise<Binding>, isForced = false): Promise<() => void> {
+  #bind(
+    uri: string, create: (wamp: autobahn.Session, lifetime: Scope, session: Session) => Promise<Binding>, isForced = false,
+  ): Promise<() => void> {
     const lifetime = new Scope(this.#scope);
     let isRestoring = false;
     return lifetime.wait(new Promise<() => void>((resolve) => {
@@ -234,7 +255,7 @@ export class Client<C extends Contracts = NoContracts> {
         const scope = new Scope(lifetime, session);
         for (let failures = 0; !scope.reason; failures++) {
           try {
-            const { remove, revoked } = await session.request<Binding>((wamp) => create(wamp, lifetime));
+            const { remove, revoked } = await session.request<Binding>((wamp) => create(wamp, lifetime, session));
             scope.onEnd(() => session.request(remove).catch(() => {})); // fails if it is gone already
             isRestoring = true;
             resolve(() => lifetime.end());
@@ -275,22 +296,25 @@ export class Client<C extends Contracts = NoContracts> {
 }
 
 /** Runs a procedure, and returns the result or error for its caller. Throws what the caller must not or cannot get. */
-async function respond(procedure: () => unknown): Promise<Result | WampError> {
+async function respond(session: Session, procedure: () => unknown): Promise<Result | WampError> {
   let response: Result | WampError;
   try {
     const value = await procedure();
     response = value instanceof Result ? value : new Result(value === undefined ? [] : [value], {});
   } catch (error) {
-    // NOT_CONNECTED from a nested request would tell the caller that its own call was not executed.
-    if (!(error instanceof WampError) || error.error === NOT_CONNECTED) throw error;
+    // These failures of a nested request would tell the caller that its own call was not executed.
+    if (!(error instanceof WampError) || error.error === NOT_CONNECTED || unansweredCalls.has(error)) throw error;
     response = error;
   }
-  checkPayload(response.args, response.kwargs);
+  session.onSend(measurePayload(response.args, response.kwargs));
   return response;
 }
 
-/** Throws if a payload cannot be sent. AutobahnJS would drop the message with an unhandled rejection. */
-function checkPayload(args: unknown = [], kwargs: unknown = {}): void {
+/**
+ * Returns the length of a payload in JSON. Throws if it cannot be sent, because AutobahnJS would drop the message with
+ * an unhandled rejection.
+ */
+function measurePayload(args: unknown = [], kwargs: unknown = {}): number {
   if (!Array.isArray(args)) throw new TypeError('args must be an array');
-  JSON.stringify([args, kwargs]);
+  return JSON.stringify([args, kwargs]).length;
 }

@@ -8,7 +8,7 @@ type Page<Event> = { events: Event[]; position: string };
 export async function* readHistory<Event>(
   scope: Scope,
   read: (kwargs: object) => Promise<Page<Event>>,
-  { match, after, start, onGap }: HistoryOptions,
+  { match, after, start, last, onGap }: HistoryOptions,
   onError: (error: unknown) => void,
 ): AsyncGenerator<Event & { position?: string }, void> {
   async function retry<T>(action: () => T | Promise<T>): Promise<T> {
@@ -29,7 +29,7 @@ export async function* readHistory<Event>(
       let page: Page<Event>;
       let needsState = !after;
       try {
-        page = await retry(() => read(after ? { match, after } : { match, start }));
+        page = await retry(() => read(after ? { match, after } : { match, start, last }));
       } catch (error) {
         if (onGap === 'fail' || !hasUri(error, 'wamp.error.history_gap')) throw error;
         const { oldest, position } = (error as WampError).kwargs;

@@ -42,6 +42,8 @@ export interface ClientOptions {
 export interface CallOptions {
   /** The milliseconds to wait for a connection, and then for the result. The default is 30000, and 0 is no limit. */
   timeout?: number;
+  /** Whether to wait for a callee to register, as after a restart of the router. The `timeout` includes that wait. */
+  waitForCallee?: boolean;
   /** Cancels the call. */
   signal?: AbortSignal;
   disclose_me?: boolean;
@@ -74,6 +76,8 @@ export interface HistoryOptions<M extends Match = Match> {
   after?: string;
   /** Where to begin without `after`. The default is `latest`. */
   start?: 'latest' | 'earliest';
+  /** Instead of `start`: begins with up to this many of the latest events. */
+  last?: number;
   /** Ends the iteration, also while it waits for an event. */
   signal?: AbortSignal;
   /**

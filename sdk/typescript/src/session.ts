@@ -1,5 +1,5 @@
 import autobahn from '#autobahn';
-import { CONNECTION_LOST, hasUri, NOT_CONNECTED, Result, WampError } from './messages.js';
+import { CONNECTION_LOST, hasUri, NOT_CONNECTED, Result, TOO_LARGE, WampError } from './messages.js';
 import type { ClientOptions, Login } from './options.js';
 import { Scope } from './scope.js';
 
@@ -7,6 +7,9 @@ const LOGIN_TIMEOUT_MS = 30_000;
 const PING_INTERVAL_MS = 15_000;
 const PING_TIMEOUT_MS = 10_000;
 const MIN_RENEWAL_DELAY_MS = 250;
+// WebSocket status codes (RFC 6455, section 7.4.1).
+const CLOSE_ABNORMAL = 1006;
+const CLOSE_TOO_BIG = 1009;
 
 // AutobahnJS would warn on each disconnect that it does not reconnect.
 Object.assign(autobahn.log, { warn() {} });
@@ -43,6 +46,8 @@ function openConnection(connection: autobahn.Connection, onClose: () => boolean)
 export class Session extends Scope {
   authid = '';
   #wamp!: autobahn.Session;
+  /** The length of the largest payload sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
+  #maxLength = 0;
 
   async open({ url, realm, login }: ClientOptions, token?: string): Promise<void> {
     const connection = new autobahn.Connection({
@@ -67,6 +72,17 @@ export class Session extends Scope {
     openConnection(connection, onClose);
     if (!connection.session) throw this.reason;
     this.#wamp = connection.session;
+    // AutobahnJS passes the status code only this far, and drops the text that comes with it.
+    const transport = connection.transport as unknown as { onclose(event: { code?: number }): void };
+    const closeConnection = transport.onclose;
+    transport.onclose = (event) => {
+      if (event.code === CLOSE_TOO_BIG) {
+        this.end(new WampError(TOO_LARGE, ['The router has closed the connection, because a message exceeds its size limit']));
+      } else if (event.code && event.code !== CLOSE_ABNORMAL) {
+        this.end(new WampError(NOT_CONNECTED, [`${url} has closed the connection with status code ${event.code}`]));
+      }
+      closeConnection(event);
+    };
     this.#wamp.onleave = (reason, details) => this.end(new WampError(reason, [details.message]));
     this.onEnd(() => {
       // A stalled connection may recover, and deliver events that the next session gets too.
@@ -79,24 +95,37 @@ export class Session extends Scope {
     this.authid = (await this.wait(welcome, LOGIN_TIMEOUT_MS, timeoutError)).authid;
   }
 
-  /** Sends a request, which fails when the session ends. AutobahnJS would leave it pending. */
-  async request<T>(send: (wamp: autobahn.Session) => unknown): Promise<T> {
+  /** Records the length of a payload that is being sent. */
+  onSend(length: number): void {
+    this.#maxLength = Math.max(this.#maxLength, length);
+  }
+
+  /**
+   * Sends a request, which fails when the session ends. AutobahnJS would leave it pending.
+   *
+   * @param length the length of its payload in JSON
+   */
+  async request<T>(send: (wamp: autobahn.Session) => unknown, length = 0): Promise<T> {
     if (this.reason) throw new WampError(NOT_CONNECTED, [this.reason.message]);
+    this.onSend(length);
     try {
       return await this.wait(send(this.#wamp)) as T;
     } catch (error) {
       if (error instanceof autobahn.Error) throw new WampError(error.error, error.args, error.kwargs);
-      throw this.reason ? new WampError(CONNECTION_LOST, ['The connection was lost before the response']) : error;
+      const reason = this.reason as Error | undefined;
+      if (!reason) throw error;
+      if (hasUri(reason, TOO_LARGE) && length > 0 && length === this.#maxLength) throw reason;
+      throw new WampError(CONNECTION_LOST, [`The connection was lost before the response. ${reason.message}`]);
     }
   }
 
   /** Calls a procedure, and cancels the call if `scope` ends first. */
-  async call(uri: string, args: unknown = [], kwargs: unknown = {}, options = {}, scope?: Scope): Promise<Result<any, any>> {
+  async call(uri: string, args: unknown = [], kwargs: unknown = {}, options = {}, scope?: Scope, length = 0): Promise<Result<any, any>> {
     const result = await this.request((wamp) => {
       const call = wamp.call(uri, args, kwargs, options) as unknown as Promise<unknown> & { cancel(options: object): void };
       // With any other mode, AutobahnJS takes the router's response for a protocol violation.
       return call.finally(scope?.onEnd(() => this.reason || call.cancel({ mode: 'kill' })));
-    });
+    }, length);
     return result instanceof autobahn.Result ? new Result(result.args, result.kwargs) : new Result([result], {});
   }
 

@@ -36,6 +36,42 @@ routerTest('fails a sent call, delays a new one, and never sends an expired one'
   assert.deepEqual(router.messages(CALL).map((call) => call[3]), ['sent', 'delayed']);
 });
 
+routerTest('waits for a callee only on request, and only within the timeout', async (router) => {
+  const absent = failWith('wamp.error.no_such_procedure');
+  router.responders.late = inTurn(absent, absent, absent, 42);
+  router.responders.never = absent;
+  const client = await router.connect();
+  await assert.rejects(client.call('late'), { error: 'wamp.error.no_such_procedure' });
+  const late = client.call('late', [], {}, { waitForCallee: true });
+  const never = assert.rejects(client.call('never', [], {}, { waitForCallee: true, timeout: 3000 }),
+    { error: 'wamp.error.no_such_procedure' });
+  await Promise.all([never, router.advance(4)]);
+  assert.equal(await late, 42);
+  assert.deepEqual(Object.keys(router.messages(CALL, 'late').at(-1)[2]), ['timeout']);
+});
+
+routerTest('does not let a nested call without a callee make the caller repeat its own', async (router) => {
+  router.responders.outer = () => 7;
+  router.responders.inner = failWith('wamp.error.no_such_procedure');
+  const client = await router.connect();
+  await client.register('outer', () => client.call('inner'));
+  router.socket.deliver(INVOCATION, 1, 7, {});
+  await router.advance(1);
+  assert.equal(router.messages(ERROR)[0][4], 'wamp.error.runtime_error');
+});
+
+routerTest('blames the largest request if the router closes the connection because of a size', async (router) => {
+  const statuses = [];
+  const client = await router.connect({ onStatus: (status) => statuses.push(status.error?.error) });
+  const other = assert.rejects(client.call('small'), { error: 'patchbay.error.connection_lost', message: /size limit/ });
+  const large = assert.rejects(client.publish('topic', ['x'.repeat(100)]),
+    { error: 'wamp.error.payload_size_exceeded', message: /size limit/ });
+  await router.advance(1);
+  router.socket.close(1009);
+  await Promise.all([other, large, router.advance(1)]);
+  assert.deepEqual(statuses, [undefined, 'wamp.error.payload_size_exceeded', undefined]);
+});
+
 routerTest('replaces a silent connection, but not one that denies pings', async (router) => {
   router.responders['bondy.ping'] = failWith('wamp.error.not_authorized');
   await router.connect();
@@ -194,6 +230,14 @@ routerTest('reads a history across sessions until the loop is left', async (rout
   await time;
   assert.deepEqual(seen, ['1a', '2b', '3b']);
   assert.deepEqual(positions(router), [undefined, 'a', 'b', 'b']);
+});
+
+routerTest('asks for the latest events only at the start', async (router) => {
+  router.responders[READ] = inTurn(page('a', 1), page('b', 2));
+  const events = (await router.connect()).history('topic', { last: 20, onGap: 'fail' });
+  await events.next();
+  await events.next();
+  assert.deepEqual(router.messages(CALL, READ).map((call) => call[5]), [{ last: 20 }, { after: 'a' }]);
 });
 
 routerTest('fails or skips at a gap as chosen', async (router) => {

@@ -44,8 +44,8 @@ export class FakeRouter {
       deliver(...message) {
         this.onmessage({ data: JSON.stringify(message) });
       }
-      close() {
-        if (!this.isSilent) this.onclose({});
+      close(code) {
+        if (!this.isSilent) this.onclose({ code });
         this.isSilent = true;
       }
     };
