@@ -1,7 +1,7 @@
 import autobahn from '#autobahn';
 import type { Contracts, EventOf, FirstResult, Invocation, Match, Member, NoContracts, Request, Uris } from './contracts.js';
 import { readHistory } from './history.js';
-import { CONNECTION_LOST, hasUri, isTemporary, NO_CALLEE, NOT_CONNECTED, Result, WampError } from './messages.js';
+import { CONNECTION_LOST, hasUri, isTemporary, isUnregistered, NOT_CONNECTED, Result, WampError } from './messages.js';
 import type {
   CallOptions, ClientOptions, HistoryOptions, PublishOptions, RegisterOptions, Status, SubscribeOptions,
 } from './options.js';
@@ -14,9 +14,6 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 const STABLE_SESSION_MS = 5_000;
 /** Limits the pause of a call that waits for a callee to 1.6 s. */
 const MAX_CALLEE_BACKOFFS = 3;
-
-/** The errors of calls that have found no callee, as opposed to those that a procedure creates. */
-const unansweredCalls = new WeakSet<object>();
 
 type ResultOf<Table, Uri> = Result<Member<Table, Uri, 'result_args'>, Member<Table, Uri, 'result_kwargs'>>;
 type Awaitable<T> = T | Promise<T>;
@@ -39,7 +36,7 @@ export async function connect<C extends Contracts = NoContracts>(options: Client
 
 /**
  * A succession of sessions of one user. Requests fail with a `WampError`. Calls and publications wait for a connection,
- * and are never sent twice.
+ * and are never executed twice.
  */
 export class Client<C extends Contracts = NoContracts> {
   readonly #options: ClientOptions;
@@ -232,9 +229,7 @@ export class Client<C extends Contracts = NoContracts> {
         try {
           return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope, length));
         } catch (error) {
-          if (!hasUri(error, ...NO_CALLEE)) throw error;
-          unansweredCalls.add(error as Error);
-          if (!waitForCallee) throw error;
+          if (!waitForCallee || !isUnregistered(error, uri)) throw error;
           await waiting.backOff(Math.min(failures, MAX_CALLEE_BACKOFFS));
           if (waiting.reason) throw scope.reason ?? error;
         }
@@ -302,8 +297,8 @@ async function respond(session: Session, procedure: () => unknown): Promise<Resu
     const value = await procedure();
     response = value instanceof Result ? value : new Result(value === undefined ? [] : [value], {});
   } catch (error) {
-    // These failures of a nested request would tell the caller that its own call was not executed.
-    if (!(error instanceof WampError) || error.error === NOT_CONNECTED || unansweredCalls.has(error)) throw error;
+    // NOT_CONNECTED from a nested request would tell the caller that its own call was not executed.
+    if (!(error instanceof WampError) || error.error === NOT_CONNECTED) throw error;
     response = error;
   }
   session.onSend(measurePayload(response.args, response.kwargs));
@@ -311,10 +306,10 @@ async function respond(session: Session, procedure: () => unknown): Promise<Resu
 }
 
 /**
- * Returns the length of a payload in JSON. Throws if it cannot be sent, because AutobahnJS would drop the message with
+ * Returns the bytes of a payload in JSON. Throws if it cannot be sent, because AutobahnJS would drop the message with
  * an unhandled rejection.
  */
 function measurePayload(args: unknown = [], kwargs: unknown = {}): number {
   if (!Array.isArray(args)) throw new TypeError('args must be an array');
-  return JSON.stringify([args, kwargs]).length;
+  return new TextEncoder().encode(JSON.stringify([args, kwargs])).length;
 }

@@ -2,7 +2,7 @@ import { hasUri, isTemporary, type WampError } from './messages.js';
 import type { HistoryOptions } from './options.js';
 import type { Scope } from './scope.js';
 
-type Page<Event> = { events: Event[]; position: string };
+type Page<Event> = { events: Event[]; position: string; earlier?: string };
 
 /** Yields the events that `read` gets from `wamp.history.read`, until the scope ends. */
 export async function* readHistory<Event>(
@@ -41,7 +41,7 @@ export async function* readHistory<Event>(
       for (const event of page.events) {
         if (scope.reason) return;
         // Only pages have positions, and that of this page would skip its remaining events.
-        yield { ...event, position: event === page.events.at(-1) ? page.position : after };
+        yield { ...event, position: event === page.events.at(-1) ? page.position : after ?? page.earlier };
       }
       after = page.position;
     }

@@ -4,8 +4,6 @@ export const NOT_CONNECTED = 'patchbay.error.not_connected';
 export const CONNECTION_LOST = 'patchbay.error.connection_lost';
 /** The router has closed the connection because of this request's size. */
 export const TOO_LARGE = 'wamp.error.payload_size_exceeded';
-/** The router has passed the call to no callee. */
-export const NO_CALLEE = ['wamp.error.no_such_procedure', 'wamp.error.no_available_callee'];
 
 /** The failure of a request or login. A procedure throws it to return an error to its caller. */
 export class WampError extends Error {
@@ -26,8 +24,17 @@ export function hasUri(error: unknown, ...uris: string[]): boolean {
   return error instanceof WampError && uris.includes(error.error);
 }
 
+/**
+ * Returns whether the router has found no callee for a procedure. The error URI alone does not prove that: a callee may
+ * pass on the error of a nested call, which names another procedure.
+ */
+export function isUnregistered(error: unknown, procedure: string): boolean {
+  return hasUri(error, 'wamp.error.no_such_procedure') && (error as WampError).message.includes(`'${procedure}'`);
+}
+
 /** Returns whether the same request can succeed later, as after the restart of a node or service. */
 export function isTemporary(error: unknown): boolean {
   return hasUri(error, NOT_CONNECTED, CONNECTION_LOST, 'wamp.close.system_shutdown', 'wamp.error.unavailable',
-    'wamp.error.timeout', 'wamp.error.canceled', ...NO_CALLEE, 'bondy.error.timeout', 'bondy.error.too_many_requests');
+    'wamp.error.timeout', 'wamp.error.canceled', 'wamp.error.no_such_procedure', 'wamp.error.no_available_callee',
+    'bondy.error.timeout', 'bondy.error.too_many_requests');
 }

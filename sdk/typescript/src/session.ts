@@ -103,7 +103,7 @@ export class Session extends Scope {
   /**
    * Sends a request, which fails when the session ends. AutobahnJS would leave it pending.
    *
-   * @param length the length of its payload in JSON
+   * @param length the size of its payload in bytes
    */
   async request<T>(send: (wamp: autobahn.Session) => unknown, length = 0): Promise<T> {
     if (this.reason) throw new WampError(NOT_CONNECTED, [this.reason.message]);

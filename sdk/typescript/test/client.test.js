@@ -11,6 +11,7 @@ const routerTest = (name, body) => test(name, (t) => body(new FakeRouter(t)));
 const tokens = (...steps) => ({ authmethod: 'jwt', token: inTurn(...steps) });
 const page = (position, ...ids) => ({ position, events: ids.map((publication) => ({ publication })) });
 const gap = failWith('wamp.error.history_gap', { oldest: 'oldest', position: 'end' });
+const absent = (uri) => failWith('wamp.error.no_such_procedure', {}, `no procedure '${uri}' is registered`);
 const positions = (router) => router.messages(CALL, READ).map((call) => call[5].after);
 
 test('escapes user names', () => {
@@ -37,9 +38,8 @@ routerTest('fails a sent call, delays a new one, and never sends an expired one'
 });
 
 routerTest('waits for a callee only on request, and only within the timeout', async (router) => {
-  const absent = failWith('wamp.error.no_such_procedure');
-  router.responders.late = inTurn(absent, absent, absent, 42);
-  router.responders.never = absent;
+  router.responders.late = inTurn(absent('late'), absent('late'), absent('late'), 42);
+  router.responders.never = absent('never');
   const client = await router.connect();
   await assert.rejects(client.call('late'), { error: 'wamp.error.no_such_procedure' });
   const late = client.call('late', [], {}, { waitForCallee: true });
@@ -50,21 +50,18 @@ routerTest('waits for a callee only on request, and only within the timeout', as
   assert.deepEqual(Object.keys(router.messages(CALL, 'late').at(-1)[2]), ['timeout']);
 });
 
-routerTest('does not let a nested call without a callee make the caller repeat its own', async (router) => {
-  router.responders.outer = () => 7;
-  router.responders.inner = failWith('wamp.error.no_such_procedure');
+routerTest('does not repeat a call whose callee passes on the error of a nested call', async (router) => {
+  router.responders.outer = absent('inner');
   const client = await router.connect();
-  await client.register('outer', () => client.call('inner'));
-  router.socket.deliver(INVOCATION, 1, 7, {});
-  await router.advance(1);
-  assert.equal(router.messages(ERROR)[0][4], 'wamp.error.runtime_error');
+  await assert.rejects(client.call('outer', [], {}, { waitForCallee: true }), { message: /inner/ });
+  assert.equal(router.messages(CALL, 'outer').length, 1);
 });
 
 routerTest('blames the largest request if the router closes the connection because of a size', async (router) => {
   const statuses = [];
   const client = await router.connect({ onStatus: (status) => statuses.push(status.error?.error) });
-  const other = assert.rejects(client.call('small'), { error: 'patchbay.error.connection_lost', message: /size limit/ });
-  const large = assert.rejects(client.publish('topic', ['x'.repeat(100)]),
+  const other = assert.rejects(client.call('longer', ['x'.repeat(200)]), { error: 'patchbay.error.connection_lost', message: /size limit/ });
+  const large = assert.rejects(client.publish('topic', ['€'.repeat(100)]),
     { error: 'wamp.error.payload_size_exceeded', message: /size limit/ });
   await router.advance(1);
   router.socket.close(1009);
@@ -233,8 +230,9 @@ routerTest('reads a history across sessions until the loop is left', async (rout
 });
 
 routerTest('asks for the latest events only at the start', async (router) => {
-  router.responders[READ] = inTurn(page('a', 1), page('b', 2));
+  router.responders[READ] = inTurn({ ...page('a', 1, 2), earlier: 'start' }, page('b', 3));
   const events = (await router.connect()).history('topic', { last: 20, onGap: 'fail' });
+  assert.equal((await events.next()).value.position, 'start');
   await events.next();
   await events.next();
   assert.deepEqual(router.messages(CALL, READ).map((call) => call[5]), [{ last: 20 }, { after: 'a' }]);

@@ -94,7 +94,7 @@ export class FakeRouter {
   }
 }
 
-export const failWith = (error, kwargs = {}) => () => { throw [error, [], kwargs]; };
+export const failWith = (error, kwargs = {}, ...args) => () => { throw [error, args, kwargs]; };
 
 /** Returns a function that uses one value or function per call. */
 export const inTurn = (...steps) => () => typeof steps[0] === 'function' ? steps.shift()() : steps.shift();

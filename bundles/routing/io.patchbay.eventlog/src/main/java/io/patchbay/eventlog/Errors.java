@@ -28,6 +28,10 @@ final class Errors {
         return of(WampError.INVALID_ARGUMENT, text + ", expected " + expected);
     }
 
+    static WampException catchingUp() {
+        return unavailable("the event history is catching up with other nodes");
+    }
+
     static WampException noMemory() {
         return unavailable("memory limit reached: the session has no room for the events");
     }

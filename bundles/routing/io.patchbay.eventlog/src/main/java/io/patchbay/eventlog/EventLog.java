@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,8 +44,11 @@ final class EventLog {
     private final DataCatalog catalog;
     private final LogCounters counters = new LogCounters();
 
-    /** Searches run one at a time, so that only one holds a partial result. */
-    private final Set<LogSearch> searches = new LinkedHashSet<>();
+    /**
+     * The searches with their start times. They run one at a time, so that only one holds a partial
+     * result.
+     */
+    private final Map<LogSearch, Long> searches = new LinkedHashMap<>();
 
     private List<CompletableFuture<Void>> uncommitted = new ArrayList<>();
 
@@ -295,7 +299,7 @@ final class EventLog {
         if (isFailed()) {
             search.result.completeExceptionally(failure());
         } else {
-            searches.add(search);
+            searches.put(search, context.loop().nanoTime());
         }
     }
 
@@ -358,6 +362,9 @@ final class EventLog {
         boolean hasMoreReads = parts.readers.run(isSynced);
         boolean hasMoreEvictions = storage.evict();
         boolean hasMoreSearches = isSynced && !hasMoreEvictions && stepSearch();
+        if (!isSynced) {
+            failOverdueSearches();
+        }
         context.indexMemory().enforceLimit();
         return hasMoreReads
                 || hasMoreEvictions
@@ -406,9 +413,20 @@ final class EventLog {
         }
     }
 
+    /** A first copy can wait for a member indefinitely, and a caller must not. */
+    private void failOverdueSearches() {
+        long now = context.loop().nanoTime();
+        searches.forEach(
+                (search, startNanos) -> {
+                    if (now - startNanos >= EventLogService.CATCH_UP_TIMEOUT.toNanos()) {
+                        search.result.completeExceptionally(Errors.catchingUp());
+                    }
+                });
+    }
+
     private boolean stepSearch() throws IOException {
         if (!searches.isEmpty()) {
-            LogSearch search = searches.iterator().next();
+            LogSearch search = searches.keySet().iterator().next();
             try {
                 search.step(storage, context.nodes());
             } catch (RuntimeException e) { // a reader must not fail the log
@@ -526,7 +544,7 @@ final class EventLog {
             open.readers.close(cause);
             open = null;
         }
-        searches.forEach(search -> search.result.completeExceptionally(cause));
+        searches.keySet().forEach(search -> search.result.completeExceptionally(cause));
         searches.clear();
         storage.close();
     }

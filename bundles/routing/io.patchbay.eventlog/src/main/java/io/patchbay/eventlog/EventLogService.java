@@ -69,7 +69,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private static final int MAX_CANCELED_REQUESTS = 64;
 
     /** The time that even a read without a wait gets to catch up. */
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
     /** An upper bound for the headers of an event on disk. */
     private static final int RECORD_OVERHEAD_BYTES = 128;

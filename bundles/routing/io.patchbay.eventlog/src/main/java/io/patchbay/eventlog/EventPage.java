@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param position the position from which to continue in the direction of the read; empty for a
  *     query
- * @param hasMore whether there may be further events in that direction
+ * @param hasMore whether a forward reader has yet to catch up
  * @param unreachableNodes the members that may hold events that this node lacks
  */
 record EventPage(

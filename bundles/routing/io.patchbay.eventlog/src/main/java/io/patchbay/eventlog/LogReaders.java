@@ -211,7 +211,7 @@ final class LogReaders {
             blocked.add(read);
         } else if (read.position == null || read.request.subscription() != null) {
             // A result would confirm an acknowledgement, which cannot be validated yet.
-            fail(read, Errors.unavailable("the event history is catching up with other nodes"));
+            fail(read, Errors.catchingUp());
         } else {
             respond(read, List.of(), read.position, true);
         }

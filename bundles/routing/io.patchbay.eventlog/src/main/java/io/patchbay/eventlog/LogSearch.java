@@ -227,7 +227,7 @@ final class LogSearch {
         List<LoggedEvent> events = matches.stream().map(LogEntry::event).toList();
         Position before = backward == null ? null : backward.before();
         String earlier = before == null ? "" : before.before(matches).format();
-        result.complete(new EventPage(events, earlier, isFull(), nodes.unreachable()));
+        result.complete(new EventPage(events, earlier, false, nodes.unreachable()));
     }
 
     private static boolean isRetained(@Nullable LogEntry entry, LogStorage storage) {

@@ -87,7 +87,7 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
                         false,
                         newestFirst.unreachableNodes());
         Map<String, Object> earlier = Map.of("earlier", newestFirst.position());
-        if (!tryRespond(page, newestFirst.hasMore() ? earlier : Map.of())) {
+        if (!tryRespond(page, page.events().isEmpty() ? Map.of() : earlier)) {
             switch (page.events().size()) {
                 case 0 -> throw tooLarge();
                 case 1 -> throw undeliverableEvent(end, earlier);

@@ -750,6 +750,23 @@ class EventLogServiceTest {
         assertThat(reader.reservedBytes).isBetween(100_000L, 101_000L);
     }
 
+    @Test
+    void failsSearchWhileFirstCopyWaitsForDeadMember() {
+        startCluster(2, 100, true);
+        cluster.advance(Duration.ofSeconds(2));
+        a.kill();
+        b.stop();
+        b.directory = b.newDirectory();
+        b.start();
+
+        CompletableFuture<EventPage> result =
+                b.service.query(EventQuery.newest(LOG, 10), new CountingReader());
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(result).isCompletedExceptionally();
+        assertThat(((WampException) result.exceptionNow()).text()).contains("catching up");
+    }
+
     private static final class CountingReader implements EventReader {
         long acceptedBytes;
         long reservedBytes;

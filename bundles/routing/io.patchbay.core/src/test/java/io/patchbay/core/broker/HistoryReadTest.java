@@ -160,7 +160,8 @@ class HistoryReadTest {
         assertThat(last.values).containsExactly(4L, 5L);
         assertThat(middle.values).containsExactly(2L, 3L);
         assertThat(first.values).containsExactly(1L);
-        assertThat(first.earlier).isNull();
+        assertThat(read(alice, "before", first.earlier).earlier).isNull();
+        assertThat(read(alice, "after", middle.earlier, "limit", 1L).values).containsExactly(2L);
         assertThat(read(alice, "last", 2L, "after", last.position).values).containsExactly(6L);
         call(alice, "com.example.", "match", "prefix", "last", 3L);
         assertThat(page(alice).values).containsExactly(5L, -5L, 6L);
