@@ -57,11 +57,13 @@ import java.util.stream.Stream;
 
 /**
  * The logs of a node. One thread does all their work in rounds: it applies the queued operations in
- * order and then runs each affected log once, which makes a group commit. Thread-safe.
+ * order and then runs the affected logs, which makes a group commit. Realms take turns, and the
+ * logs for which a round has no time left wait for the next one. Thread-safe.
  */
 public final class EventLogService implements EventLogs, ClusterProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogService.class);
     private static final Duration TICK = Duration.ofSeconds(1);
+    private static final long MAX_ROUND_NANOS = Duration.ofMillis(10).toNanos();
     private static final int TICKS_PER_SWEEP = 10;
     private static final int SCRUBBED_BYTES_PER_TICK = 4 << 20;
 
@@ -90,7 +92,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private final Map<LogId, EventLog> logs = new LinkedHashMap<>();
     private final Map<Long, EventLog> logsByKey = new HashMap<>();
     private final Set<Long> detachedKeys = new HashSet<>();
-    private final Set<EventLog> due = new LinkedHashSet<>();
+    private final DueLogs due = new DueLogs();
     private State state = State.RUNNING;
     private long ticks;
     private @Nullable ListenerRegistration purgeListener;
@@ -257,9 +259,9 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
             isRoundScheduled = false;
         }
         operations.forEach(EventLogService::runIsolated);
-        List<EventLog> affected = List.copyOf(due);
-        due.clear();
-        affected.forEach(log -> runIsolated(() -> run(log)));
+        if (due.runFor(MAX_ROUND_NANOS, loop::nanoTime, log -> runIsolated(() -> run(log)))) {
+            submit(() -> {});
+        }
         if (state == State.HANDING_OVER
                 && logs.values().stream().allMatch(EventLog::isHandedOver)) {
             handedOver.complete(null);
@@ -409,6 +411,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         EventLog log = logs.remove(id);
         if (log != null) {
             logsByKey.remove(log.key());
+            due.remove(log);
             detachedKeys.add(log.key());
             // Not sealed, because other nodes would conclude that no further events are published.
             log.stop(Errors.unavailable(reason));

@@ -12,6 +12,7 @@ import io.patchbay.eventlog.ReplicationMessage.Copy;
 import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.spi.history.EventReader;
+import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmQuotas;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -748,6 +750,29 @@ class EventLogServiceTest {
 
         assertThat(ids(await(result))).containsExactly(1L);
         assertThat(reader.reservedBytes).isBetween(100_000L, 101_000L);
+    }
+
+    @Test
+    void runsLogOfQuietRealmBeforeAllLogsOfBusyOne() {
+        startCluster(1, 100, false);
+        var logs = new ArrayList<LogId>();
+        for (int i = 0; i < 10; i++) {
+            logs.add(new LogId(Uri.of("busy"), 0, LOG.match(), Uri.of("log" + i)));
+        }
+        logs.add(LOG);
+        logs.forEach(log -> a.service.open(log, cluster.rule));
+        cluster.advance(Duration.ofSeconds(1));
+
+        var stored = new ArrayList<LogId>();
+        for (LogId log : logs) {
+            a.service
+                    .append(List.of(log), 1, log.uri(), new byte[1])
+                    .thenRun(() -> stored.add(log));
+        }
+        cluster.advance(Duration.ofMillis(1));
+
+        assertThat(stored).hasSameSizeAs(logs);
+        assertThat(stored.subList(0, 2)).contains(LOG);
     }
 
     @Test

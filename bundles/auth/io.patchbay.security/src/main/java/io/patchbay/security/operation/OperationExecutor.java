@@ -105,7 +105,7 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     private record Task<T>(
-            Operation<T> operation, WriteOrigin origin, CompletableFuture<T> future) {
+            Uri realm, Operation<T> operation, WriteOrigin origin, CompletableFuture<T> future) {
 
         /**
          * Runs the operation in a nested transaction and returns the completion to run after the
@@ -148,7 +148,7 @@ public final class OperationExecutor implements AutoCloseable {
 
     private <T> CompletionStage<T> submit(
             Requester requester, Operation<T> operation, WriteOrigin origin) {
-        var task = new Task<>(operation, origin, new CompletableFuture<>());
+        var task = new Task<>(requester.realm(), operation, origin, new CompletableFuture<>());
         queue.add(requester.realm(), requester.name(), 1, task).forEach(this::reject);
         return task.future.minimalCompletionStage();
     }
@@ -240,7 +240,8 @@ public final class OperationExecutor implements AutoCloseable {
         var events = new ArrayList<SecurityEvent>();
         var completions = new ArrayList<Runnable>();
         for (int i = 0; i < tasks.size(); i++) {
-            completions.add(tasks.get(i).execute(transaction, events));
+            Task<?> task = tasks.get(i);
+            queue.runCharged(task.realm, () -> completions.add(task.execute(transaction, events)));
             if (isExtensible) {
                 extend(tasks, startNanos);
             }

@@ -27,7 +27,7 @@ public final class FairExecutor {
     /** Has one call of {@link #runNext} for each queued task. */
     private final ThreadPoolExecutor workers;
 
-    private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
+    private record Task<T>(Uri realm, Supplier<T> work, CompletableFuture<T> result) {
         @SuppressWarnings("FutureReturnValueIgnored") // the submitter has the result
         void run() {
             result.completeAsync(work, Runnable::run);
@@ -51,7 +51,7 @@ public final class FairExecutor {
      * Runs a task, or fails with {@link WampException} if the realm's share of the queue is full.
      */
     public <T> CompletionStage<T> submit(Uri realm, Supplier<T> work) {
-        var task = new Task<>(work, new CompletableFuture<T>());
+        var task = new Task<>(realm, work, new CompletableFuture<T>());
         for (Task<?> rejected : enqueue(realm, task)) {
             overloaded.increment();
             rejected.result.completeExceptionally(
@@ -71,7 +71,8 @@ public final class FairExecutor {
     }
 
     private void runNext() {
-        Objects.requireNonNull(queue.poll()).run();
+        Task<?> task = Objects.requireNonNull(queue.poll());
+        queue.runCharged(task.realm, task::run);
     }
 
     long rejectedCount() {

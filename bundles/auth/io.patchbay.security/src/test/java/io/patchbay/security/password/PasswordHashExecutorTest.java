@@ -171,7 +171,7 @@ class PasswordHashExecutorTest {
 
             assertThat(flood.get(3)).isCompletedExceptionally();
             flood.get(2).join();
-            assertThat(order).containsExactly("a", "other", "b", "c");
+            assertThat(order).containsExactly("other", "a", "b", "c");
         }
     }
 

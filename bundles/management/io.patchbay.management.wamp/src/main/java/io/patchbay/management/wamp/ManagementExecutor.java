@@ -29,9 +29,9 @@ final class ManagementExecutor implements ManagementDispatcher.Worker, AutoClose
             DedicatedEventLoop.daemonThreads("patchbay-management").newThread(this::run);
     private final ListenerRegistration watch;
 
-    private record Task(Runnable work, CompletableFuture<Void> done) {
-        Task(Runnable work) {
-            this(work, new CompletableFuture<>());
+    private record Task(Uri realm, Runnable work, CompletableFuture<Void> done) {
+        Task(Uri realm, Runnable work) {
+            this(realm, work, new CompletableFuture<>());
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // the submitter has the future
@@ -50,12 +50,17 @@ final class ManagementExecutor implements ManagementDispatcher.Worker, AutoClose
         // A probe has no weight, so it is never dropped.
         watch =
                 LoopWatchdog.watch(
-                        probe -> queue.add(RealmDirectory.MASTER, this, 0, new Task(probe)));
+                        probe ->
+                                queue.add(
+                                        RealmDirectory.MASTER,
+                                        this,
+                                        0,
+                                        new Task(RealmDirectory.MASTER, probe)));
     }
 
     @Override
     public CompletionStage<Void> submit(Uri realm, Object client, long bytes, Runnable work) {
-        var task = new Task(work);
+        var task = new Task(realm, work);
         queue.add(realm, client, CALL_BYTES + bytes, task).forEach(this::reject);
         return task.done;
     }
@@ -70,7 +75,8 @@ final class ManagementExecutor implements ManagementDispatcher.Worker, AutoClose
     private void run() {
         while (!queue.isClosed()) {
             try {
-                queue.take().run();
+                Task task = queue.take();
+                queue.runCharged(task.realm, task::run);
             } catch (InterruptedException e) {
                 // Either close() or a procedure has interrupted the thread.
             }

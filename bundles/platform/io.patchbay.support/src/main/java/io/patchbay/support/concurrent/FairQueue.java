@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +17,26 @@ import java.util.SequencedMap;
 import java.util.stream.Stream;
 
 /**
- * A bounded queue of work that realms share. Realms are served in round-robin order, and so are the
- * clients of each realm. The elements of one client keep their order. The master realm goes first,
- * but not twice in a row while another realm waits, so that it cannot starve the others.
+ * A bounded queue of work that realms share. The next element belongs to the realm that has been
+ * {@linkplain #charge charged} the least time (start-time fair queuing), so a realm gains nothing
+ * from slow work. The clients of a realm are served in round-robin order, and the elements of one
+ * client keep their order. The master realm goes first, but not twice in a row while another realm
+ * waits, so that it cannot starve the others.
  *
  * <p>When the queue is full, the heaviest client of the heaviest realm loses its newest element
  * (longest queue drop). Thread-safe.
  */
 public final class FairQueue<E> {
     private final SequencedMap<Uri, RealmQueue<E>> realms = new LinkedHashMap<>();
+
+    /** The virtual time at which each realm that has had more than its share is due again. */
+    private final Map<Uri, Long> dueNanos = new HashMap<>();
+
     private final long capacity;
+
+    /** The virtual time at which the realm that was served last was due. */
+    private long virtualNanos;
+
     private long weight;
     private int size;
     private boolean isMasterTurn = true;
@@ -122,10 +133,45 @@ public final class FairQueue<E> {
         if (isMasterTurn && realms.containsKey(RealmDirectory.MASTER)) {
             return RealmDirectory.MASTER;
         }
-        return realms.keySet().stream()
-                .filter(realm -> !realm.equals(RealmDirectory.MASTER))
-                .findFirst()
-                .orElse(RealmDirectory.MASTER);
+        Uri next = RealmDirectory.MASTER;
+        long earliest = Long.MAX_VALUE;
+        for (Uri realm : realms.keySet()) {
+            long due = dueNanos.getOrDefault(realm, virtualNanos);
+            if (!realm.equals(RealmDirectory.MASTER) && due < earliest) {
+                if (due <= virtualNanos) {
+                    return realm;
+                }
+                next = realm;
+                earliest = due;
+            }
+        }
+        if (earliest != Long.MAX_VALUE) {
+            virtualNanos = earliest;
+            dueNanos.values().removeIf(due -> due <= virtualNanos);
+        }
+        return next;
+    }
+
+    /**
+     * Reports how long the work of an element has taken. The time counts even if the realm has
+     * nothing queued, but only until the whole queue has been empty.
+     */
+    public synchronized void charge(Uri realm, long nanos) {
+        if (size == 0) {
+            dueNanos.clear();
+        } else {
+            dueNanos.put(realm, dueNanos.getOrDefault(realm, virtualNanos) + nanos);
+        }
+    }
+
+    /** Runs the work of an element on this thread, and {@linkplain #charge charges} its time. */
+    public void runCharged(Uri realm, Runnable work) {
+        long start = System.nanoTime();
+        try {
+            work.run();
+        } finally {
+            charge(realm, System.nanoTime() - start);
+        }
     }
 
     private E remove(Uri realm, Object client, boolean isNewest) {

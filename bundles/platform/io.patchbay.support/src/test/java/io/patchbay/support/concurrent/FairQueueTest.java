@@ -8,6 +8,7 @@ import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -35,6 +36,32 @@ class FairQueueTest {
         add(B, "bob", "bob1", "bob2");
 
         assertThat(drain()).containsExactly("eve1", "bob1", "ann1", "bob2", "eve2", "eve3");
+    }
+
+    @Test
+    void servesRealmWithSlowWorkLessOften() {
+        add(A, "eve", "eve1");
+        add(B, "bob", "bob1", "bob2", "bob3", "bob4", "bob5");
+
+        var served = new ArrayList<String>();
+        for (String next = queue.poll(); next != null; next = queue.poll()) {
+            served.add(next);
+            queue.charge(next.startsWith("eve") ? A : B, next.startsWith("eve") ? 35 : 10);
+            if (next.equals("eve1")) {
+                add(A, "eve", "eve2"); // a client that waits for each result
+            }
+        }
+
+        assertThat(served).containsExactly("eve1", "bob1", "bob2", "bob3", "bob4", "eve2", "bob5");
+    }
+
+    @Test
+    void forgetsTimeThatDelayedNobody() {
+        queue.charge(A, 1000);
+        add(A, "ann", "ann1");
+        add(B, "bob", "bob1");
+
+        assertThat(drain()).containsExactly("ann1", "bob1");
     }
 
     @Test
