@@ -28,6 +28,12 @@ import java.util.stream.Stream;
 
 /** All testaments of one session. Confined to the session's event loop. */
 final class SessionTestaments {
+    /**
+     * Each change replicates all testaments, so adding them takes quadratic time in a cluster. They
+     * are also published in one step.
+     */
+    static final int MAX_COUNT = 100;
+
     private static final int MAX_TOTAL_BYTES = 64 << 10;
     private static final int TESTAMENT_BYTES = 256;
 
@@ -66,8 +72,7 @@ final class SessionTestaments {
     }
 
     /**
-     * Adds a testament, or returns {@code false} if it would exceed the size limit or the memory
-     * budget.
+     * Adds a testament, or returns {@code false} if it would exceed a limit or the memory budget.
      */
     boolean add(Scope scope, Publish message) {
         long bytes =
@@ -76,7 +81,8 @@ final class SessionTestaments {
                         + SizeEstimator.encodedSize(message.payload());
         long heapBytes = TESTAMENT_BYTES + message.heapSize();
         boolean fits =
-                bytes + all().mapToLong(Testament::bytes).sum() <= MAX_TOTAL_BYTES
+                all().count() < MAX_COUNT
+                        && bytes + all().mapToLong(Testament::bytes).sum() <= MAX_TOTAL_BYTES
                         && tryCharge(heapBytes);
         if (fits) {
             testaments

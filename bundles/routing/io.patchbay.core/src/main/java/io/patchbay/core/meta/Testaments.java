@@ -155,7 +155,7 @@ final class Testaments {
             } else {
                 call.reject(
                         WampError.UNAVAILABLE,
-                        "the testaments of this session exceed the size limit or its memory budget");
+                        "the testaments of this session exceed a limit or its memory budget");
             }
         }
     }

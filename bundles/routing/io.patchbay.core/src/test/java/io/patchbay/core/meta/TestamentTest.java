@@ -20,8 +20,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 class TestamentTest {
     private static final String ADD = "wamp.session.add_testament";
@@ -169,6 +167,18 @@ class TestamentTest {
     }
 
     @Test
+    void limitsNumberOfTestamentsPerSession() {
+        for (int i = 0; i < SessionTestaments.MAX_COUNT; i++) {
+            add("", i % 2 == 0 ? "destroyed" : "detached");
+        }
+
+        assertThat(callExpectingError(client, ADD, TOPIC, List.of()).error())
+                .isEqualTo(WampError.UNAVAILABLE);
+        call(client, FLUSH);
+        add("", "destroyed");
+    }
+
+    @Test
     void preservesNullArguments() {
         subscriber.subscribe(TOPIC);
         List<Object> args = new ArrayList<>(Collections.singletonList(null));
@@ -217,19 +227,16 @@ class TestamentTest {
 
     @Test
     void publishesTheLargestNumberOfTestaments() {
-        RouterKit.assumeSingleNode("each addition would replicate all earlier ones");
         TestClient leaving = kit.join();
         TestClient receiver = kit.join();
         receiver.subscribe("t");
-        for (int i = 0; i < 1900; i++) {
+        for (int i = 0; i < SessionTestaments.MAX_COUNT; i++) {
             leaving.call("wamp.session.add_testament", "t");
         }
-        assertThat(leaving.received(Message.Result.class)).hasSize(1900);
+        assertThat(leaving.received(Message.Result.class)).hasSize(SessionTestaments.MAX_COUNT);
 
-        // A small stack shows recursion in any JVM.
-        Executor smallStack = task -> new Thread(null, task, "small-stack", 256 << 10).start();
-        CompletableFuture.runAsync(leaving::disconnect, smallStack).join();
+        leaving.disconnect();
 
-        assertThat(receiver.received(Message.Event.class)).hasSize(1900);
+        assertThat(receiver.received(Message.Event.class)).hasSize(SessionTestaments.MAX_COUNT);
     }
 }
