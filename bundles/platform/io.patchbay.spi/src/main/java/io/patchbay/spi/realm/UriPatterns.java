@@ -88,14 +88,18 @@ public final class UriPatterns {
             case WILDCARD ->
                     switch (match) {
                         case EXACT -> pattern.equals(uri) && pattern.isValid(UriRule.LOOSE);
-                        case PREFIX -> literalPrefix(pattern.toString()).startsWith(uri.toString());
+                        case PREFIX -> literalPrefix(pattern, policy).startsWith(uri.toString());
                         case WILDCARD -> match.matches(uri, pattern);
                     };
         };
     }
 
-    /** Returns the prefix shared by all URIs that a wildcard pattern matches. */
-    private static String literalPrefix(String pattern) {
+    /** Returns the text with which all URIs that a pattern matches start. It may be empty. */
+    public static String literalPrefix(Uri uri, MatchPolicy match) {
+        String pattern = uri.toString();
+        if (match != MatchPolicy.WILDCARD) {
+            return pattern;
+        }
         if (pattern.isEmpty() || pattern.startsWith(".")) {
             return "";
         }

@@ -5,6 +5,7 @@ import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.Uri;
 
 import java.util.Iterator;
@@ -30,7 +31,10 @@ final class RetainedEventReplay {
         this.events = events;
         this.subscriber = subscriber;
         this.session = subscriber.session;
-        this.topics = events.topics();
+        Subscription subscription = subscriber.subscription;
+        this.topics =
+                events.topicsStartingWith(
+                        UriPatterns.literalPrefix(subscription.uri(), subscription.match()));
         this.nameOwnedSince = session.permissions().nameOwnedSince();
     }
 

@@ -3,6 +3,7 @@ package io.patchbay.core.broker;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SharedEncodings;
 import io.patchbay.spi.realm.RetentionLimits;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.StorageAccount;
 import io.patchbay.wamp.Uri;
 
@@ -32,6 +33,10 @@ final class RetainedEvents {
     private static final int MAX_FILTERED_PER_TOPIC = 16;
 
     private final ConcurrentHashMap<Uri, List<RetainedEvent>> topics = new ConcurrentHashMap<>();
+
+    /** The keys of {@link #topics}. Changed only while the map computes the entry of the topic. */
+    private final ConcurrentSkipListSet<Uri> sortedTopics = new ConcurrentSkipListSet<>();
+
     private final ConcurrentSkipListSet<RetainedEvent> expiring =
             new ConcurrentSkipListSet<>(RetainedEvents::compareDeadlines);
     private final ConcurrentSkipListSet<RetainedEvent> tombstones =
@@ -102,7 +107,10 @@ final class RetainedEvents {
                         addTombstone(after, event, limits);
                     }
                     after.sort((first, other) -> first.isLaterThan(other) ? -1 : 1);
-                    return after.isEmpty() ? null : List.copyOf(after);
+                    if (current == null) {
+                        sortedTopics.add(topic);
+                    }
+                    return after.isEmpty() ? unindex(topic) : List.copyOf(after);
                 });
         dropTombstonesWhile(
                 () ->
@@ -244,14 +252,24 @@ final class RetainedEvents {
                 topic,
                 (key, events) -> {
                     events.forEach(this::release);
-                    return null;
+                    return unindex(topic);
                 });
     }
 
-    /** Replaces expired events with tombstones. Readers skip them even before that. */
+    /** Removes a topic from the index, and returns the value that removes it from the map. */
+    private @Nullable List<RetainedEvent> unindex(Uri topic) {
+        sortedTopics.remove(topic);
+        return null;
+    }
+
+    /**
+     * Replaces one batch of expired events with tombstones, because all events of a realm can
+     * expire together. Readers skip them even before that.
+     */
     void dropExpired(long now, RetentionLimits limits) {
+        int dropped = 0;
         for (RetainedEvent event : expiring) {
-            if (!event.isExpired(now)) {
+            if (!event.isExpired(now) || dropped++ == IncrementalTaskQueue.BATCH_SIZE) {
                 return;
             }
             drop(event);
@@ -269,7 +287,7 @@ final class RetainedEvents {
                     release(event);
                     List<RetainedEvent> after =
                             before.stream().filter(other -> other != event).toList();
-                    return after.isEmpty() ? null : after;
+                    return after.isEmpty() ? unindex(topic) : after;
                 });
     }
 
@@ -289,5 +307,20 @@ final class RetainedEvents {
     /** Returns a weakly consistent iterator over the topics with retained events. */
     Iterator<Uri> topics() {
         return topics.keySet().iterator();
+    }
+
+    /** Like {@link #topics}, but only for those that start with a text, in ascending order. */
+    Iterator<Uri> topicsStartingWith(String text) {
+        Uri prefix = Uri.of(text);
+        // The next text of the same length, or of a shorter one, ends the range.
+        int last = text.length() - 1;
+        while (last >= 0 && text.charAt(last) == Character.MAX_VALUE) {
+            last--;
+        }
+        if (last < 0) {
+            return sortedTopics.tailSet(prefix).iterator();
+        }
+        Uri end = Uri.of(text.substring(0, last) + (char) (text.charAt(last) + 1));
+        return sortedTopics.subSet(prefix, end).iterator();
     }
 }

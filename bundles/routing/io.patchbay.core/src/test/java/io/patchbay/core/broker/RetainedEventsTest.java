@@ -66,6 +66,21 @@ class RetainedEventsTest {
         assertRetained(LongStream.rangeClosed(1, 17));
     }
 
+    @Test
+    void findsTopicsByPrefixUntilTheyAreRemoved() {
+        List<String> topics = List.of("a", "a.b", "a\uffff", "a\uffffb", "b", "\uffff");
+        topics.forEach(topic -> events.retain(event(topic, 1), RetentionLimits.DEFAULT));
+
+        for (String prefix : List.of("", "a", "a.", "a\uffff", "\uffff", "c")) {
+            assertThat(events.topicsStartingWith(prefix))
+                    .toIterable()
+                    .map(Uri::toString)
+                    .isEqualTo(topics.stream().filter(topic -> topic.startsWith(prefix)).toList());
+        }
+        topics.forEach(topic -> events.remove(Uri.of(topic)));
+        assertThat(events.topicsStartingWith("")).isExhausted();
+    }
+
     private static RetainedEvent event(String topic, long time) {
         return new RetainedEvent(
                 Uri.of(topic),

@@ -56,6 +56,37 @@ class RetentionTest {
     }
 
     @Test
+    void replayVisitsOnlyTopicsWithTheLiteralPrefixOfItsPattern() {
+        RouterKit.assumeSingleNode("counts the tasks of one event loop");
+        retain("m.a.x", "match");
+        List<Integer> stepsWithoutOthers = stepsOfReplays(alice);
+        for (int i = 0; i < 2_000; i++) {
+            retain("a." + i, "before");
+            retain("z." + i, "after");
+        }
+
+        assertThat(stepsOfReplays(alice)).isEqualTo(stepsWithoutOthers);
+    }
+
+    private List<Integer> stepsOfReplays(TestClient client) {
+        return List.of(
+                stepsOfReplay(client, "m.", GET_PREFIX),
+                stepsOfReplay(client, "m..x", GET.with("match", "wildcard")));
+    }
+
+    private int stepsOfReplay(TestClient client, String pattern, Dict options) {
+        kit.settle();
+        client.send(new Message.Subscribe(client.nextRequest(), options, Uri.of(pattern)));
+        int steps = 0;
+        while (kit.loop(1).step()) {
+            steps++;
+        }
+        client.next(Message.Subscribed.class);
+        assertThat(client.received(Message.Event.class)).hasSize(1);
+        return steps;
+    }
+
+    @Test
     void omitsRetainedFlagOnLiveDelivery() {
         alice.subscribe(TOPIC, GET);
 
