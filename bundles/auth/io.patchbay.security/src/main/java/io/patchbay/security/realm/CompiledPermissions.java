@@ -113,10 +113,12 @@ final class CompiledPermissions {
     Stream<CompiledGrant> grants() {
         return Stream.concat(
                         active.stream().flatMap(index -> index.grants().stream()),
-                        inactive.stream()
-                                .flatMap(index -> index.grants().stream())
-                                .filter(CompiledGrant::denies))
-                .filter(grant -> grant.perUser() == null || !user.isEmpty());
+                        inactive.stream().flatMap(index -> index.denyingGrants().stream()))
+                .filter(this::appliesToUser);
+    }
+
+    private boolean appliesToUser(CompiledGrant grant) {
+        return grant.perUser() == null || !user.isEmpty();
     }
 
     /** Returns the URI component that replaces {@code {authid}}, or an empty string. */
@@ -147,11 +149,16 @@ final class CompiledPermissions {
 
     private boolean allowsPattern(int bit, Uri pattern, MatchPolicy match) {
         var request = new RequestedUri(pattern, match, user);
-        int effects =
-                grants().filter(grant -> (grant.actions() & bit) != 0 && grant.decides(request))
-                        .mapToInt(GrantIndex::effectOf)
-                        .reduce(0, GrantIndex::union);
-        return (GrantIndex.allowedActions(effects) & bit) != 0;
+        int effects = active.combine(index -> index.effects(pattern, match));
+        if (!user.isEmpty()) {
+            effects |= active.combine(index -> index.perUserEffects(request));
+        }
+        // A denial also applies if it only intersects the pattern, which the indexes cannot find.
+        return (effects & bit) != 0
+                && Stream.concat(active.stream(), inactive.stream())
+                        .flatMap(index -> index.denyingGrants().stream())
+                        .filter(grant -> (grant.actions() & bit) != 0 && appliesToUser(grant))
+                        .noneMatch(grant -> grant.decides(request));
     }
 
     private int allowedActions(Uri uri) {
@@ -179,7 +186,7 @@ final class CompiledPermissions {
         if (earlier != null && earlier.owner == id && earlier.uri.equals(uri)) {
             return earlier.effects;
         }
-        int effects = combine(index -> index.effects(uri));
+        int effects = combine(index -> index.effects(uri, MatchPolicy.EXACT));
         if (uri.toString().length() <= MAX_CACHED_URI_LENGTH) {
             cache[slot ^ 1] = recent;
             cache[slot] = new CacheEntry(id, uri, effects);

@@ -1,6 +1,9 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.spi.realm.UriPatterns;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,7 @@ final class GrantIndex {
     private static final int ALLOW_MASK = (1 << DENY_SHIFT) - 1;
 
     private final List<CompiledGrant> grants;
+    private final List<CompiledGrant> denyingGrants;
 
     /** The grants with {@code {authid}}, by the position of that component. */
     private final Map<Integer, GrantIndex> perUser = new TreeMap<>();
@@ -68,6 +72,8 @@ final class GrantIndex {
         }
         byPosition.forEach((position, group) -> perUser.put(position, new GrantIndex(group, true)));
         this.grants = grants;
+        denyingGrants =
+                denials == 0 ? List.of() : grants.stream().filter(CompiledGrant::denies).toList();
         globalEffects = byPrefix.getOrDefault("", 0) | denials;
         wildcards = root;
         prefixes = byPrefix.keySet().toArray(String[]::new);
@@ -79,16 +85,20 @@ final class GrantIndex {
         }
     }
 
-    static int effectOf(CompiledGrant grant) {
+    private static int effectOf(CompiledGrant grant) {
         return grant.denies() ? grant.actions() << DENY_SHIFT : grant.actions();
     }
 
-    static int union(int first, int second) {
+    private static int union(int first, int second) {
         return first | second;
     }
 
     List<CompiledGrant> grants() {
         return grants;
+    }
+
+    List<CompiledGrant> denyingGrants() {
+        return denyingGrants;
     }
 
     /**
@@ -115,26 +125,33 @@ final class GrantIndex {
         return !perUser.isEmpty();
     }
 
-    /** Returns the combined effects of the per-user grants that match a URI for one user. */
+    /** Returns the combined effects of the per-user grants that cover a request of one user. */
     int perUserEffects(RequestedUri request) {
         int effects = 0;
         for (Map.Entry<Integer, GrantIndex> entry : perUser.entrySet()) {
-            effects |= entry.getValue().effects(request.forPosition(entry.getKey()));
+            Uri uri = request.forPosition(entry.getKey());
+            effects |= entry.getValue().effects(uri, request.match());
         }
         return effects;
     }
 
-    /** Returns the combined effects of the grants that match a URI for every user. */
-    int effects(Uri uri) {
-        int effects = exact.getOrDefault(uri, 0);
-        String text = uri.toString();
+    /**
+     * Returns the combined effects of the grants that, for every user, match all URIs that a URI or
+     * pattern matches; see {@link UriPatterns#covers}.
+     */
+    int effects(Uri uri, MatchPolicy match) {
+        boolean isSingleUri =
+                match == MatchPolicy.EXACT
+                        || (match == MatchPolicy.WILDCARD && uri.isValid(UriRule.LOOSE));
+        int effects = isSingleUri ? exact.getOrDefault(uri, 0) : 0;
         if (prefixes.length > 0) {
+            String text = UriPatterns.literalPrefix(uri, match);
             int found = Arrays.binarySearch(prefixes, text);
             int longest = found >= 0 ? found : longestPrefix(text, -found - 2);
             effects |= longest < 0 ? 0 : prefixEffects[longest];
         }
-        if (wildcards != null) {
-            effects |= wildcards.match(text, 0);
+        if (wildcards != null && match != MatchPolicy.PREFIX) {
+            effects |= wildcards.match(uri.toString(), 0);
         }
         return effects;
     }

@@ -147,6 +147,24 @@ class CompiledPermissionsTest {
 
     @ParameterizedTest
     @EnumSource
+    void indexFindsTheGrantsThatCoverARequest(MatchPolicy match) {
+        List<Uri> patterns = uris(List.of("", "a", "ab"));
+        for (Uri granted : patterns) {
+            var grant = grant(Action.SUBSCRIBE, granted.toString(), match);
+            var permissions = new CompiledPermissions(List.of(grant));
+            for (MatchPolicy policy : MatchPolicy.values()) {
+                assertThat(patterns)
+                        .as("%s requests with a grant on %s", policy, granted)
+                        .allMatch(
+                                uri ->
+                                        permissions.isAllowed(Action.SUBSCRIBE, uri, policy)
+                                                == grant.covers(uri, policy));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void allocatesNothingPerGrantOfUser(MatchPolicy policy) {
         int count = 5_000;
         String user = "%".repeat(254);

@@ -30,7 +30,7 @@ import java.util.Iterator;
 final class ReauthorizationTask {
     private static final Logger LOG = LoggerFactory.getLogger(ReauthorizationTask.class);
 
-    /** A pattern counts as this many entries, because it is compared with each grant. */
+    /** A pattern counts as this many entries, because it is compared with each denial. */
     private static final int PATTERN_WEIGHT = 50;
 
     private static final String REASON = WampError.NOT_AUTHORIZED.toString();
