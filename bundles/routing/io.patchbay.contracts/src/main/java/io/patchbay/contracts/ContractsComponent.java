@@ -50,11 +50,12 @@ public final class ContractsComponent
     /** Optional, because the node would reject the selected messages during a store's update. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void setStore(RealmDocuments store) {
-        catalog.bind(store);
-        synchronized (this) {
-            isLoaded = true;
-            select();
-        }
+        catalog.bind(store, this::onLoaded);
+    }
+
+    private synchronized void onLoaded() {
+        isLoaded = true;
+        select();
     }
 
     void unsetStore(RealmDocuments store) {

@@ -62,14 +62,35 @@ final class StoredCatalog implements AutoCloseable {
         this.compiler = compiler;
     }
 
-    /** Loads the documents of a store, and follows their changes. */
-    synchronized void bind(RealmDocuments added) {
+    /**
+     * Loads the documents of a store, and follows their changes. Returns at once, because compiling
+     * the schemas can take longer than the activation of a bundle may.
+     *
+     * @param onLoaded runs when the documents are in effect, unless the store is unbound before
+     */
+    synchronized void bind(RealmDocuments added, Runnable onLoaded) {
         registration.close();
         store = added;
         registration = added.listen(COLLECTION, this::onChanged);
-        var affected = new HashSet<>(realms.keySet());
-        affected.addAll(added.realms(COLLECTION));
-        affected.forEach(this::reload);
+        worker.execute(() -> loadAll(added, onLoaded));
+    }
+
+    private void loadAll(RealmDocuments added, Runnable onLoaded) {
+        try {
+            var affected = new HashSet<>(realms.keySet());
+            affected.addAll(added.realms(COLLECTION));
+            affected.forEach(this::reload);
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "Failed to read the stored interface documents; restart the contracts bundle to retry",
+                    e);
+            return;
+        }
+        synchronized (this) {
+            if (added.equals(store)) {
+                onLoaded.run();
+            }
+        }
     }
 
     synchronized void unbind(RealmDocuments removed) {
@@ -234,7 +255,8 @@ final class StoredCatalog implements AutoCloseable {
         }
     }
 
-    private synchronized void reload(Uri realm) {
+    /** Compiles without the lock, so that the bundle can stop meanwhile. Runs on the worker. */
+    private void reload(Uri realm) {
         RealmDocuments current = store;
         if (current == null) {
             return; // the next store is loaded as a whole
@@ -245,7 +267,14 @@ final class StoredCatalog implements AutoCloseable {
                 .forEach(
                         (id, json) ->
                                 documents.put(id, read(realm, id, json, previous.document(id))));
-        if (List.copyOf(documents.values()).equals(List.copyOf(previous.documents()))) {
+        if (!List.copyOf(documents.values()).equals(List.copyOf(previous.documents()))) {
+            publish(current, realm, documents);
+        }
+    }
+
+    private synchronized void publish(
+            RealmDocuments source, Uri realm, SortedMap<String, InterfaceDocument> documents) {
+        if (!source.equals(store)) {
             return;
         }
         if (documents.isEmpty()) {

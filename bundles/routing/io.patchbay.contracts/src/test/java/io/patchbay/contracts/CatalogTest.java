@@ -289,10 +289,20 @@ class CatalogTest {
 
         try (var other = new ContractsFixture()) {
             assertThat(other.selectors).as("the selection before the store has opened").isNull();
-            other.component.setStore(store);
+            other.setStore(store);
             assertThat(other.selectors).hasSize(1);
             node.call("interface.delete", "api");
             await().until(() -> other.selectors.isEmpty());
+        }
+    }
+
+    @Test
+    void compilesStoredDocumentsOutsideTheActivation() {
+        node.load(document("api", "enforce", TOPIC));
+
+        try (var other = new ContractsFixture(store)) {
+            assertThat(other.selectors).hasSize(1);
+            assertThat(store.readers).isNotEmpty().doesNotContain(Thread.currentThread());
         }
     }
 
@@ -316,7 +326,7 @@ class CatalogTest {
         assertThatThrownBy(() -> node.call("interface.delete", "api"))
                 .hasMessageContaining("unavailable");
 
-        node.component.setStore(new MemoryDocuments());
+        node.setStore(new MemoryDocuments());
         assertThat(topic("t")).isNull();
         assertThat(node.selectors).isEmpty();
     }

@@ -1,5 +1,7 @@
 package io.patchbay.contracts;
 
+import static org.awaitility.Awaitility.await;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.intercept.Selector;
@@ -20,6 +22,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +44,14 @@ final class ContractsFixture implements AutoCloseable {
 
     ContractsFixture(MemoryDocuments store) {
         this();
+        setStore(store);
+    }
+
+    /** Binds a store, and waits until its documents are in effect. */
+    void setStore(MemoryDocuments store) {
+        selectors = null;
         component.setStore(store);
+        await().pollDelay(Duration.ZERO).until(() -> selectors != null);
     }
 
     /** A session of the realm {@code a} that may call and subscribe below one prefix. */

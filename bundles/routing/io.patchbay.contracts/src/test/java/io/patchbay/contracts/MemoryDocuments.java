@@ -19,6 +19,9 @@ final class MemoryDocuments implements RealmDocuments {
     private final Map<Uri, Map<String, Map<String, Object>>> realms = new HashMap<>();
     private final List<Consumer<Uri>> listeners = new CopyOnWriteArrayList<>();
 
+    /** The threads that have read documents, and thus compiled them. */
+    final List<Thread> readers = new CopyOnWriteArrayList<>();
+
     @Override
     public boolean hasRealm(Uri realm) {
         return realms().contains(realm);
@@ -36,6 +39,7 @@ final class MemoryDocuments implements RealmDocuments {
 
     @Override
     public synchronized Map<String, Map<String, Object>> read(String collection, Uri realm) {
+        readers.add(Thread.currentThread());
         return new TreeMap<>(realms.getOrDefault(realm, Map.of()));
     }
 

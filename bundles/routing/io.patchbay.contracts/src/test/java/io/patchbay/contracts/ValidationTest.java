@@ -107,7 +107,7 @@ class ValidationTest {
         var change = new Change(ContractsFixture.A, "api", document("api", "enforce", entry));
         store.commit("", List.of(change));
 
-        node.component.setStore(store);
+        node.setStore(store);
 
         var rejection = (Verdict.Reject) send(MessageKind.PUBLICATION, VALID);
         assertThat(rejection.message()).contains("cannot compile the schema");
@@ -119,7 +119,7 @@ class ValidationTest {
         var store = new MemoryDocuments();
         store.commit("", List.of(new Change(ContractsFixture.A, "api", json(stored))));
 
-        node.component.setStore(store);
+        node.setStore(store);
 
         for (MessageKind kind : List.of(MessageKind.CALL, MessageKind.PUBLICATION)) {
             assertThat(((Verdict.Reject) send(kind, VALID)).error())

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * The contracts of all realms. An OSGi service of the feature {@code contracts}. It is empty until
- * the store has opened, which precedes the node's readiness. Thread-safe and non-blocking.
+ * the stored contracts are loaded, which precedes the node's readiness. Thread-safe and
+ * non-blocking.
  *
  * <p>The results are not filtered by permissions, and do not tell whether a procedure has a callee.
  */
