@@ -13,6 +13,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.authentication.RealmAutoCreateLimiter;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.file.RealmFileWatcher;
+import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.merge.SecurityMergeRule;
 import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.operation.OperationExecutor;
@@ -171,6 +172,7 @@ public final class SecurityComponent
                         baseDir.resolve("data/admin-password"),
                         System::getenv);
         worker.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_S, TimeUnit.SECONDS);
+        worker.execute(SigningKey::warmUp);
         worker.scheduleWithFixedDelay(
                 repository::removeOrphans,
                 CLEANUP_INTERVAL_S,

@@ -84,6 +84,21 @@ public final class SigningKey implements TokenAuthority.Signer {
         }
     }
 
+    /**
+     * Signs and verifies with a temporary key. The first use of P-256 loads classes and computes
+     * tables, which would otherwise block the event loop of the first login with a token.
+     */
+    public static void warmUp() {
+        try {
+            SigningKey key = of(generate());
+            if (Jws.parse(key.sign(Map.of())).filter(jws -> jws.isSignedBy(key)).isEmpty()) {
+                throw new IllegalStateException("a new P-256 key rejects its own signature");
+            }
+        } catch (InvalidKeyException e) {
+            throw new IllegalStateException(e); // the key was just generated
+        }
+    }
+
     /** Returns the key ID, which is the thumbprint of the public key (RFC 7638). */
     @Override
     public String kid() {

@@ -1,6 +1,7 @@
 package io.patchbay.security.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JWSObject;
@@ -40,6 +41,12 @@ class SigningKeyTest {
             AwEH
             -----END EC PRIVATE KEY-----
             """;
+
+    /** The warm-up runs in the background, where a failure would go unnoticed. */
+    @Test
+    void warmUpReachesTheVerification() {
+        assertThatCode(SigningKey::warmUp).doesNotThrowAnyException();
+    }
 
     @Test
     void verifiesOnlyItsOwnSignatures() throws Exception {
