@@ -388,6 +388,6 @@ public final class Dealer {
     public void leave(DealerSession state) {
         state.session().releaseAll(state.registrations(), registrations::leave);
         state.invocations().drain(CalleeSide::onCalleeEnded);
-        state.calls().drain(CallerSide::onCallerEnded);
+        state.calls().drain(state.session(), CallerSide::onCallerEnded);
     }
 }

@@ -146,7 +146,12 @@ public final class PendingCalls {
         return pending.values();
     }
 
-    void drain(Consumer<PendingCall> consumer) {
-        pending.drain(consumer);
+    /** Closes all calls of a session that has ended and passes them on, many in batches. */
+    void drain(RouterSession caller, Consumer<PendingCall> consumer) {
+        if (hasQueuedCalls()) {
+            // At once, because a callee that becomes free would otherwise still be invoked.
+            pending.values().forEach(this::dequeue);
+        }
+        caller.releaseAll(pending, consumer);
     }
 }

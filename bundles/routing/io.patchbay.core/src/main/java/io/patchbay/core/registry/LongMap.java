@@ -3,10 +3,13 @@ package io.patchbay.core.registry;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * An open-addressing hash map with primitive, positive {@code long} keys. Its arrays are allocated
@@ -99,14 +102,28 @@ public final class LongMap<V> {
     /** Empties the map, handing each value to the consumer. */
     public void drain(Consumer<V> consumer) {
         @Nullable Object[] drained = values;
-        keys = NO_KEYS;
-        values = NO_VALUES;
-        size = 0;
+        clear();
         for (Object value : drained) {
             if (value != null) {
                 consumer.accept(cast(value));
             }
         }
+    }
+
+    /** Empties the map in constant time, and returns the values in unspecified order. */
+    public Iterator<V> removeAll() {
+        @Nullable Object[] removed = values;
+        clear();
+        return IntStream.range(0, removed.length)
+                .filter(slot -> removed[slot] != null)
+                .mapToObj(slot -> cast(Objects.requireNonNull(removed[slot])))
+                .iterator();
+    }
+
+    private void clear() {
+        keys = NO_KEYS;
+        values = NO_VALUES;
+        size = 0;
     }
 
     private @Nullable V valueAt(int slot) {

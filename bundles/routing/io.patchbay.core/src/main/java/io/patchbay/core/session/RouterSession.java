@@ -464,14 +464,12 @@ public final class RouterSession implements Session, FlowControlled {
             entries.drain(cleanup);
             return;
         }
-        var all = new ArrayList<T>(entries.size());
-        entries.drain(all::add);
         loopState
                 .incrementalTasks()
                 .add(
                         realm(),
                         IncrementalTaskQueue.forEach(
-                                all.iterator(), cleanup, memory.account().retain()));
+                                entries.removeAll(), cleanup, memory.account().retain()));
     }
 
     /** Runs a close listener, catching exceptions so that the remaining listeners still run. */
