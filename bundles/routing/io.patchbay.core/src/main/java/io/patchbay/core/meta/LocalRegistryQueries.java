@@ -8,6 +8,7 @@ import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.UriPattern;
 import io.patchbay.core.remote.RegistryEntry;
+import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
@@ -48,34 +49,40 @@ record LocalRegistryQueries(Realm realm) {
         if (procedure.equals(ANY)) {
             Iterator<Registration> entries = registry.entries();
             while (sessions.size() < limit && entries.hasNext()) {
-                sessions.addAll(sessions(entries.next()));
+                addSessions(entries.next(), sessions, limit);
             }
         } else if (procedure instanceof Long id) {
             Registration registration = registry.get(id);
             if (registration != null) {
-                sessions.addAll(sessions(registration));
+                addSessions(registration, sessions, limit);
             }
         } else {
             registry.forEachMatch(
                     Uri.of(procedure.toString()),
-                    registration -> sessions.addAll(sessions(registration)));
+                    registration -> addSessions(registration, sessions, limit));
         }
         return List.copyOf(sessions);
     }
 
-    /** Returns the session IDs of a registration's local callees, excluding trusted sessions. */
-    static Set<Long> sessions(Registration registration) {
-        var sessions = new LinkedHashSet<Long>();
-        registration.callees().stream()
-                .filter(callee -> !callee.session().isTrusted())
-                .forEach(callee -> sessions.add(callee.session().id()));
-        return sessions;
+    private static void addSessions(Registration registration, Set<Long> target, long limit) {
+        sessions(registration).takeWhile(id -> target.size() < limit).forEach(target::add);
+    }
+
+    /**
+     * Returns the session IDs of a registration's local callees, excluding trusted sessions. A
+     * session can occur more than once.
+     */
+    private static Stream<Long> sessions(Registration registration) {
+        return registration.callees().stream()
+                .map(Callee::session)
+                .filter(session -> !session.isTrusted())
+                .map(RouterSession::id);
     }
 
     /** Returns the IDs of a session's registrations. */
     List<Long> registrations(long session, long limit) {
         Stream<Registration> all = realm.dealer().registry().stream();
-        return all.filter(entry -> sessions(entry).contains(session))
+        return all.filter(entry -> sessions(entry).anyMatch(id -> id == session))
                 .limit(limit)
                 .map(Registration::id)
                 .toList();
@@ -139,7 +146,8 @@ record LocalRegistryQueries(Realm realm) {
 
     /** Returns {@code false} for registrations without local callees other than trusted ones. */
     private static boolean isVisible(RegistryEntry entry) {
-        return !(entry instanceof Registration registration) || !sessions(registration).isEmpty();
+        return !(entry instanceof Registration registration)
+                || sessions(registration).findAny().isPresent();
     }
 
     private EntryReport report(RegistryEntry entry) {
@@ -147,7 +155,7 @@ record LocalRegistryQueries(Realm realm) {
                 entry instanceof Registration registration ? registration.policy().wireName() : "";
         long sessions =
                 entry instanceof Registration registration
-                        ? sessions(registration).size()
+                        ? sessions(registration).distinct().count()
                         : ((Subscription) entry).subscriberCount();
         List<String> nodes = sessions == 0 ? List.of() : List.of(realm.peers().localNodeName());
         return new EntryReport(
