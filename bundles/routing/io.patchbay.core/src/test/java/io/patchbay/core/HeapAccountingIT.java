@@ -86,7 +86,7 @@ class HeapAccountingIT {
                                         .map(wait -> Arguments.of(type, wait)));
     }
 
-    private static Stream<Class<?>> recordsOf(Class<?> type) {
+    static Stream<Class<?>> recordsOf(Class<?> type) {
         return type.isRecord()
                 ? Stream.of(type)
                 : Stream.of(type.getPermittedSubclasses()).flatMap(HeapAccountingIT::recordsOf);

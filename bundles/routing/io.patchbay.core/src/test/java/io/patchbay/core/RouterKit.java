@@ -67,6 +67,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +118,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     private final List<ManualLoop> loops;
     private final Map<EventLoopExecutor, LoopState> states = new HashMap<>();
     private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
-    private final List<TestClient> clients = new ArrayList<>();
+    private final Set<TestClient> clients = new LinkedHashSet<>();
     private final List<LocalSession> locals = new ArrayList<>();
     private final Path file;
     private final SecurityRepository repository;

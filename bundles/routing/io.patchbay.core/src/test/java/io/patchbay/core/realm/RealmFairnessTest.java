@@ -1,0 +1,91 @@
+package io.patchbay.core.realm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.access.Decision;
+import io.patchbay.core.RouterKit;
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Tests that the long tasks of one realm do not delay those of another on the same event loop. */
+class RealmFairnessTest {
+    private static final int REPLAYS = 1_000;
+    private static final Dict RETAIN = Dict.of("retain", true);
+    private static final Dict REPLAY = Dict.of("get_retained", true).with("match", "wildcard");
+
+    private final RouterKit kit = new RouterKit();
+    private final TestClient busy = kit.connect();
+    private final TestClient quiet = kit.connect();
+
+    @BeforeEach
+    void join() {
+        String realm = RouterKit.OPEN_REALM.strip().replaceAll("^\\[|]$", "");
+        kit.realms(List.of(realm, realm.replace(RouterKit.REALM, "busy")).toString());
+        busy.join("busy");
+        quiet.join(RouterKit.REALM);
+        for (int i = 0; i < 2_000; i++) {
+            busy.publish("retained." + i, RETAIN, Payload.of(1L));
+        }
+    }
+
+    @AfterEach
+    void closeAndCheckForLeaks() {
+        kit.close();
+    }
+
+    @Test
+    void revocationDoesNotWaitForReplaysOfAnotherRealm() {
+        for (int i = 0; i < 30; i++) {
+            quiet.subscribe("news." + i, Dict.of("match", "prefix"));
+        }
+        queueReplays();
+
+        kit.realm().reauthorize((session, action, uri, match) -> Decision.DENY);
+
+        assertThat(stepsUntil(() -> kit.realm().broker().subscriptionCount() == 0))
+                .isLessThan(REPLAYS / 10);
+    }
+
+    @Test
+    void replayDoesNotWaitForReplaysOfAnotherRealm() {
+        quiet.publish("news.today", RETAIN.with("exclude_me", false), Payload.of(1L));
+        queueReplays();
+
+        quiet.send(new Message.Subscribe(quiet.nextRequest(), REPLAY, Uri.of("news.")));
+
+        BooleanSupplier hasEvent =
+                () -> {
+                    byte[] sent = quiet.connection().pollSent();
+                    return sent != null && quiet.decode(sent) instanceof Message.Event;
+                };
+        assertThat(stepsUntil(hasEvent)).isLessThan(REPLAYS / 10);
+    }
+
+    /** Each replay visits all retained topics, because its pattern starts with a wildcard. */
+    private void queueReplays() {
+        kit.settle();
+        for (int i = 0; i < REPLAYS; i++) {
+            busy.send(new Message.Subscribe(busy.nextRequest(), REPLAY, Uri.of(".none" + i)));
+        }
+        Realm realm = kit.realms().find(Uri.of("busy")).orElseThrow();
+        stepsUntil(() -> realm.broker().subscriptionCount() == REPLAYS);
+    }
+
+    private int stepsUntil(BooleanSupplier condition) {
+        int steps = 0;
+        for (; !condition.getAsBoolean(); steps++) {
+            assertThat(kit.loop(0).step()).isTrue();
+        }
+        return steps;
+    }
+}
