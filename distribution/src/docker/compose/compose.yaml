@@ -93,6 +93,7 @@ services:
     image: docker.io/prom/prometheus:v3.5.0
     restart: unless-stopped
     ports: ["127.0.0.1:9090:9090"]
+    secrets: [admin-password]
     volumes:
       - prometheus:/prometheus
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
@@ -110,6 +111,9 @@ services:
       - ./grafana-datasource.yml:/etc/grafana/provisioning/datasources/patchbay.yml:ro
       - ./grafana-dashboards.yml:/etc/grafana/provisioning/dashboards/patchbay.yml:ro
       - ../../../docs/examples/grafana-dashboard.json:/etc/grafana/dashboards/patchbay.json:ro
+
+secrets:
+  admin-password: {environment: PATCHBAY_ADMIN_PASSWORD}
 
 volumes:
   certificates:

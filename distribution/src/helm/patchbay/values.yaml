@@ -33,6 +33,11 @@ secrets:
   # A Secret whose keys appear as files in etc/secrets/, for $[secret:NAME] references and TLS files.
   existingSecret: ""
 
+metrics:
+  # A Secret with the keys "username" and "password" of a user that may see the realm names in the metrics. If set, a
+  # PodMonitor of the Prometheus Operator scrapes the nodes as that user.
+  existingSecret: ""
+
 plugins:
   # The source of a volume that is mounted read-only as deploy/, such as {persistentVolumeClaim: {claimName: jars}}.
   volume: {}

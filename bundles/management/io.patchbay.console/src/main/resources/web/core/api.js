@@ -91,9 +91,13 @@ function parse({ status, text }) {
   return value;
 }
 
+function loginHeaders() {
+  return { 'x-csrf-token': currentLogin()?.csrf_token ?? 'none', ...realmHeader(tenantRealm()) };
+}
+
 async function request(method, target, { query, body } = {}) {
   const token = currentLogin()?.csrf_token;
-  const headers = { 'x-csrf-token': token ?? 'none', ...realmHeader(tenantRealm()) };
+  const headers = loginHeaders();
   const isJar = body instanceof Blob;
   if (body !== undefined) {
     headers['content-type'] = isJar ? 'application/java-archive' : 'application/json';
@@ -118,8 +122,13 @@ export const api = {
 };
 
 /** Requests a path that needs no login, and returns the status and text of the response. */
-export function getPublic(target) {
-  return send('GET', target, { timeoutMs: 10_000 });
+export function getPublic(target, headers = {}) {
+  return send('GET', target, { headers, timeoutMs: 10_000 });
+}
+
+/** Like getPublic. The metrics have the names of the realms only if the user may see them. */
+export function getMetrics() {
+  return getPublic('/metrics', loginHeaders());
 }
 
 /** @param realm the realm of a tenant's administrator, or empty for the master realm */

@@ -1,7 +1,7 @@
 // The recent metrics of this node, and the alarms of all nodes. They are collected on every page.
 
 import { ALARM_METRICS, evaluateAlarms } from './alarms.js';
-import { ApiError, MASTER_REALM, api, getPublic } from './api.js';
+import { ApiError, MASTER_REALM, api, getMetrics, getPublic } from './api.js';
 import { Scrape } from './metrics.js';
 import { Resource } from './resource.js';
 
@@ -38,7 +38,7 @@ function record(point) {
 
 /** Its data has the latest scrape, the one before it and the alarms. */
 export const monitor = new Resource(async () => {
-  const [metrics, ready, listed] = await Promise.all(['/metrics', '/ready', '/problems'].map(getPublic));
+  const [metrics, ready, listed] = await Promise.all([getMetrics(), getPublic('/ready'), getPublic('/problems')]);
   if (metrics.status !== 200) {
     throw new ApiError(metrics.status, 'Metrics are unavailable. Is the feature "metrics" installed?');
   }

@@ -42,13 +42,16 @@ class AdminApiIT {
     private static final String UNPRIVILEGED = "guest:" + PASSWORD;
     private static final String ACME = "/realms/com.acme";
 
-    /** Adds a user without permissions to the master realm. */
+    /** Adds a user without permissions, and one that may read the metrics, to the master realm. */
     private static final String REALMS =
             """
             , {"uri": "com.leapsight.bondy",
-              "users": [{"username": "guest", "password": "correct horse"}],
+              "users": [{"username": "guest", "password": "correct horse"},
+                {"username": "prometheus", "password": "correct horse"}],
+              "grants": [{"roles": ["prometheus"], "permissions": ["wamp.call"],
+                "uri": "bondy.cluster.health", "match": "exact"}],
               "sources": [
-                {"usernames": ["guest"], "authmethod": "password", "cidr": "127.0.0.0/8"}]}]
+                {"usernames": ["guest", "prometheus"], "authmethod": "password", "cidr": "127.0.0.0/8"}]}]
             """;
 
     @TempDir private static Path folder;
@@ -366,6 +369,21 @@ class AdminApiIT {
     }
 
     @Test
+    void showsRealmNamesInMetricsOnlyToUsersWithTheGrant() throws Exception {
+        String name = "realm=\"com.acme\"";
+        for (String credentials : List.of(ADMIN, "prometheus:" + PASSWORD)) {
+            assertThat(send("GET", "/metrics", credentials, null).body()).contains(name);
+        }
+        assertThat(router.getAsAdmin("/metrics")).contains(name);
+
+        for (String credentials : List.of("", UNPRIVILEGED, "prometheus:wrong")) {
+            assertThat(send("GET", "/metrics", credentials, null).body())
+                    .contains("patchbay_realm_sessions{realm=\"_other\"}")
+                    .doesNotContain("com.acme", "realm1");
+        }
+    }
+
+    @Test
     void servesHealthMetricsAndOpenApiWithoutAuthentication() throws Exception {
         expect(204, admin.send("GET", "/ping", "", null));
         expect(204, admin.send("GET", "/ready", "", null));
@@ -540,7 +558,7 @@ class AdminApiIT {
             assertThat(getObject(path).get("quotas")).hasToString("{sessions_max=7}");
             assertThat(getObject(path + "/quota_usage").toString())
                     .contains("limits={sessions_max=7}", "{sessions=1,");
-            assertThat(admin.send("GET", "/metrics", "", null).body())
+            assertThat(admin.send("GET", "/metrics").body())
                     .contains(
                             "patchbay_quota_usage{quota=\"sessions_max\",realm=\"com.limited\"} 1");
             assertThat(joe.call("bondy.quota.usage").error())

@@ -1,5 +1,6 @@
 package io.patchbay.itests.distribution;
 
+import java.nio.file.NoSuchFileException;
 import static org.awaitility.Awaitility.await;
 import static org.awaitility.pollinterval.IterativePollInterval.iterative;
 
@@ -180,12 +181,20 @@ public final class RouterProcess extends TestRouter {
 
     /** Returns the sum of all samples of a metric. */
     public double metric(String name) throws IOException, InterruptedException {
-        return get("/metrics")
-                .body()
+        return metrics()
                 .lines()
                 .filter(line -> line.matches(name + "(\\{.*})? .*"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
+    }
+
+    /** Returns the metrics, with the names of realms while the admin API is running. */
+    private String metrics() throws IOException, InterruptedException {
+        try {
+            return getAsAdmin("/metrics");
+        } catch (NoSuchFileException e) {
+            return get("/metrics").body();
+        }
     }
 
     /** Returns the response to a GET request with the local admin token. */

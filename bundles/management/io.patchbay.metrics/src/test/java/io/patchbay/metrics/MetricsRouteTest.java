@@ -6,6 +6,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.spi.management.AdminAccess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +51,34 @@ class MetricsRouteTest {
                 .containsOnlyOnce("# HELP patchbay_x_total Xs")
                 .contains("patchbay_x_total{listener=\"a\"} 1.0\n")
                 .contains("patchbay_x_total{listener=\"b\"} 2.0\n");
+    }
+
+    @Test
+    void addsUpRealmsUnlessTheClientMaySeeTheirNames() throws Exception {
+        double[] bounds = {Double.POSITIVE_INFINITY};
+        for (String realm : List.of("acme.a", "acme.b")) {
+            route.bind(
+                    sink -> {
+                        sink.counter("patchbay_c_total", "C", 1, "realm", realm, "rule", realm);
+                        sink.gauge("patchbay_g", "G", 2, "kind", "realm", "realm", realm);
+                        sink.histogram(
+                                "patchbay_h", "H", bounds, new long[] {3}, 1, "realm", realm);
+                    });
+        }
+        AdminAccess allowing = (request, procedure) -> CompletableFuture.completedStage(true);
+
+        route.setAccess(allowing);
+        assertThat(text(get())).contains("patchbay_h_count{realm=\"acme.a\"} 3\n");
+
+        route.unsetAccess(allowing);
+        assertThat(text(get())).doesNotContain("acme");
+
+        route.setAccess((request, procedure) -> CompletableFuture.completedStage(false));
+        assertThat(text(get()))
+                .doesNotContain("acme")
+                .contains("patchbay_c_total{realm=\"_other\",rule=\"_other\"} 2.0\n")
+                .contains("patchbay_g{kind=\"realm\",realm=\"_other\"} 4.0\n")
+                .contains("patchbay_h_count{realm=\"_other\"} 6\n");
     }
 
     @Test

@@ -32,10 +32,12 @@ final class OidcClients implements AutoCloseable {
     }
 
     OidcClient get(Uri realm, OidcProvider provider) {
+        // The name of the connection is a metric label that needs no login, so it omits the realm.
+        String name = "provider " + provider.name();
         return clients.asMap()
                 .compute(
-                        "provider " + provider.name() + " of " + realm,
-                        (name, current) ->
+                        name + " of " + realm,
+                        (key, current) ->
                                 current != null && current.provider().equals(provider)
                                         ? current
                                         : new OidcClient(

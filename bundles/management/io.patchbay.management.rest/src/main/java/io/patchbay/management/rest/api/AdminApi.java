@@ -7,12 +7,14 @@ import io.patchbay.api.http.RequestHandling;
 import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.http.spi.PathTrie.Match;
+import io.patchbay.spi.management.AdminAccess;
 import io.patchbay.spi.management.ManagementCatalog;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PercentEncoding;
@@ -21,6 +23,7 @@ import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -54,8 +57,8 @@ import java.util.stream.Stream;
  * that a tenant names in a header, with the client's credentials, calls one procedure and leaves,
  * so the user has the same permissions as over WAMP.
  */
-@Component(service = AdminApi.class)
-public final class AdminApi implements HttpRoute {
+@Component(service = {AdminApi.class, AdminAccess.class})
+public final class AdminApi implements HttpRoute, AdminAccess {
     private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
     private static final String VERSION_PREFIX = "/v1.0";
     private static final String REALM_HEADER = "x-patchbay-realm";
@@ -256,8 +259,49 @@ public final class AdminApi implements HttpRoute {
                         + " (Bearer) or a client certificate");
     }
 
-    private CompletionStage<HttpResponse> runInSession(
-            HttpRequest request, Function<LocalSession, CompletionStage<HttpResponse>> task) {
+    @Override
+    public CompletionStage<Boolean> mayCall(HttpRequest request, Uri procedure) {
+        // The router's own account needs no session, so it also gets an answer while logins fail.
+        if (owner(request).isPresent()) {
+            return CompletableFuture.completedStage(true);
+        }
+        try {
+            return credentials(request).isPresent()
+                            && loginRealm(request).equals(RealmDirectory.MASTER)
+                    ? runInSession(request, session -> mayCall(session, procedure))
+                            .exceptionally(failure -> false)
+                    : CompletableFuture.completedStage(false);
+        } catch (AdminApiException e) {
+            return CompletableFuture.completedStage(false);
+        }
+    }
+
+    private CompletionStage<Boolean> mayCall(LocalSession session, Uri procedure) {
+        var call =
+                new AuthorizationRequest(
+                        Action.CALL,
+                        procedure,
+                        MatchPolicy.EXACT,
+                        Dict.EMPTY,
+                        session.id(),
+                        session.connection());
+        return session.permissions()
+                .check(call)
+                .thenApply(
+                        isAllowed -> {
+                            if (!isAllowed) {
+                                securityLog.denied(
+                                        session,
+                                        Action.CALL.permission(),
+                                        procedure,
+                                        "responding as to a client without a login");
+                            }
+                            return isAllowed;
+                        });
+    }
+
+    private <T> CompletionStage<T> runInSession(
+            HttpRequest request, Function<LocalSession, CompletionStage<T>> task) {
         return openSession(request)
                 .thenCompose(
                         session -> {

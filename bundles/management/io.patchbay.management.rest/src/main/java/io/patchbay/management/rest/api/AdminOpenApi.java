@@ -81,7 +81,9 @@ final class AdminOpenApi {
         paths.put("/ping", publicPath("Check liveness"));
         paths.put("/ready", publicPath("Check readiness"));
 
-        paths.put("/metrics", publicPath("Get metrics in Prometheus format"));
+        paths.put(
+                "/metrics",
+                publicPath("Get metrics in Prometheus format; realm names need a login"));
         paths.put(PATH, publicPath("Get this OpenAPI document"));
         paths.put(GenericCallRequest.PATH, object("post", genericCall()));
         paths.put(BrowserLogin.PATH, browserLogin());
