@@ -158,6 +158,7 @@ class NodeQueryCompatibilityTest {
                         switch (method) {
                             case "setMonitor" -> monitor = (TrafficMonitor) arguments[0];
                             case "sessionCount" -> 1;
+                            case "taskNanos" -> 0L;
                             case "sessions" -> List.of(sessionView()).iterator();
                             case "session" -> Optional.of(sessionView());
                             default -> Map.of("usage", Map.of("sessions", 1L));

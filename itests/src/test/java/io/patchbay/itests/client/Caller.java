@@ -101,7 +101,11 @@ public final class Caller implements AutoCloseable {
     }
 
     public long subscribe(String topic) throws IOException {
-        client.request(Wamp.SUBSCRIBE, Map.of(), topic);
+        return subscribe(topic, Map.of());
+    }
+
+    public long subscribe(String topic, Map<String, Object> options) throws IOException {
+        client.request(Wamp.SUBSCRIBE, options, topic);
         return (long) nextNonEvent().get(2);
     }
 

@@ -102,6 +102,19 @@ class TrafficIT {
     }
 
     @Test
+    void showsTheTimeOfLongTasksByRealm() throws Exception {
+        String metric = "patchbay_realm_task_seconds_total\\{realm=\"" + REALM + "\"}";
+        try (Caller client = near.caller(REALM, "limited")) {
+            double before = near.process().metric(metric);
+
+            client.subscribe("com.news.", Map.of("match", "prefix", "get_retained", true));
+
+            eventually().until(() -> near.process().metric(metric) > before);
+            assertThat(cli.run("top realms --json")).contains("\"task_ms\"");
+        }
+    }
+
+    @Test
     void sortsASubscriberThatDoesNotReadFirst() throws IOException {
         cli.run("grant add boss publish com.feed -r " + REALM);
         try (Caller stalled = far.caller(REALM, "limited");

@@ -25,7 +25,9 @@ final class History {
         DROPPED,
         DENIALS,
         FAILED_LOGINS,
-        DISCONNECTS
+        DISCONNECTS,
+        /** The milliseconds of long tasks on the event loops. */
+        TASK_MS
     }
 
     /** All samples of idle realms share this array. */

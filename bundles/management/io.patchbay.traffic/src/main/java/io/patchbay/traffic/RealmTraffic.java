@@ -112,6 +112,7 @@ final class RealmTraffic implements TrafficMonitor {
                         case DENIALS -> failures.total(Kind.DENIAL);
                         case FAILED_LOGINS -> failures.total(Kind.LOGIN);
                         case DISCONNECTS -> failures.total(Kind.DISCONNECT);
+                        case TASK_MS -> view.taskNanos() / 1_000_000;
                     };
             int index = series.ordinal();
             double rate = Math.max(0, total - sampledTotals[index]) / seconds;

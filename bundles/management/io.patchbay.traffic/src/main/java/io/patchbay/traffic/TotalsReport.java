@@ -33,6 +33,9 @@ final class TotalsReport implements Report {
     private static final List<String> SERIES = Rows.namesOf(Series.values());
     private static final int MAX_REALMS = 100;
 
+    /** Weighs long tasks against requests, because they can keep a realm busy without any. */
+    private static final int REQUESTS_PER_TASK_MS = 100;
+
     @Override
     public String name() {
         return "totals";
@@ -57,7 +60,8 @@ final class TotalsReport implements Report {
     public Schema resultType() {
         Schema sample =
                 Schema.object("TrafficSample")
-                        .describedAs("The number of sessions, and rates per second")
+                        .describedAs(
+                                "The number of sessions, and rates per second. `task_ms` is the time of long tasks on the event loops")
                         .required(NUMBER, SERIES.toArray(String[]::new))
                         .optional(INTEGER, "time")
                         .optional(STRING, NODE, REALM)
@@ -102,12 +106,14 @@ final class TotalsReport implements Report {
     }
 
     private static List<Map<String, Object>> busiest(Stream<Map<String, Object>> realms) {
-        Comparator<Map<String, Object>> byRequests =
+        Comparator<Map<String, Object>> byLoad =
                 Comparator.comparingDouble(
                         row ->
                                 -number(row, Rows.nameOf(Series.CALLS))
-                                        - number(row, Rows.nameOf(Series.PUBLICATIONS)));
-        return realms.sorted(byRequests.thenComparing(Rows.descendingBy(SESSIONS)))
+                                        - number(row, Rows.nameOf(Series.PUBLICATIONS))
+                                        - REQUESTS_PER_TASK_MS
+                                                * number(row, Rows.nameOf(Series.TASK_MS)));
+        return realms.sorted(byLoad.thenComparing(Rows.descendingBy(SESSIONS)))
                 .limit(MAX_REALMS)
                 .toList();
     }

@@ -82,7 +82,8 @@ public final class Router {
 
     private final LiveSettings<CoreSettings> settings = new LiveSettings<>(CoreSettings.class);
     private final Set<Transport> transports = new CopyOnWriteArraySet<>();
-    private final RouterContext context = new RouterContext();
+    private final RouterContext context =
+            new RouterContext((realm, nanos) -> realms().countTaskTime(realm, nanos));
     private final EventLogBinding eventLogs = new EventLogBinding(context::serializer);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =

@@ -12,6 +12,7 @@ import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.plugin.Providers;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
 /** The settings, serializers, plug-ins and counters shared by all sessions. Thread-safe. */
@@ -37,7 +39,7 @@ final class RouterContext implements RouterHost {
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final AuthorizerRegistry authorizers = new AuthorizerRegistry(this::isStopping);
     private final InterceptorRegistry interceptors = new InterceptorRegistry(this::isStopping);
-    private final LoopRegistry loops = new LoopRegistry();
+    private final LoopRegistry loops;
     private final RouterCounters counters = new RouterCounters();
 
     private final HybridLogicalClock clock = HybridLogicalClock.ofMicros(InstantSource.system());
@@ -47,6 +49,10 @@ final class RouterContext implements RouterHost {
     private volatile List<Serializer> orderedSerializers = List.of();
     private volatile boolean draining;
     private volatile boolean isHandingOver;
+
+    RouterContext(ObjLongConsumer<Uri> taskTimeListener) {
+        this.loops = new LoopRegistry(taskTimeListener);
+    }
 
     CoreSettings settings() {
         return settings;

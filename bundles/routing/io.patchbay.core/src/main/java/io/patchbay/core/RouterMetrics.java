@@ -57,6 +57,11 @@ record RouterMetrics(
                 "patchbay_realm_denials_total",
                 "Requests in the realm that were not authorized",
                 counters.denials.doubleValue());
+        sink.counter(
+                "patchbay_realm_task_seconds_total",
+                "Time that the event loops spent on long tasks of the realm, such as large"
+                        + " fan-outs and replays of retained events",
+                counters.taskNanos.doubleValue() / 1e9);
         for (PressureAction action : PressureAction.values()) {
             sink.counter(
                     "patchbay_realm_memory_actions_total",

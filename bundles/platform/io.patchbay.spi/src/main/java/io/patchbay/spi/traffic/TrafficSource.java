@@ -32,6 +32,9 @@ public interface TrafficSource {
 
         Optional<SessionView> session(long id);
 
+        /** Returns the nanoseconds that this node's event loops have spent on its long tasks. */
+        long taskNanos();
+
         /** Returns the members {@code limits}, {@code usage} and {@code exceeded} of the quotas. */
         Map<String, Object> quotaUsage();
     }

@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Runs long tasks on an event loop in short steps, so that they do not starve its connections.
@@ -35,6 +36,7 @@ public final class IncrementalTaskQueue {
     private static final long TIME_SLICE_NANOS = Duration.ofMillis(5).toNanos();
 
     private final EventLoopExecutor loop;
+    private final ObjLongConsumer<Uri> timeListener;
     private final FairTasks revocations = new FairTasks();
     private final FairTasks others = new FairTasks();
 
@@ -100,18 +102,30 @@ public final class IncrementalTaskQueue {
                     tasks.steps.add(step);
                 }
             } finally {
-                tasks.usedNanos += loop.nanoTime() - start;
+                long nanos = loop.nanoTime() - start;
+                tasks.usedNanos += nanos;
                 if (tasks.steps.isEmpty()) {
                     byRealm.remove(tasks.realm);
                 } else {
                     enqueue(tasks);
                 }
+                timeListener.accept(tasks.realm, nanos);
             }
         }
     }
 
+    /** Creates a queue whose time is not reported. */
     public IncrementalTaskQueue(EventLoopExecutor loop) {
+        this(loop, (realm, nanos) -> {});
+    }
+
+    /**
+     * @param timeListener gets the realm and the nanoseconds of each step, also of one that throws.
+     *     It runs on the event loop, and must not block
+     */
+    public IncrementalTaskQueue(EventLoopExecutor loop, ObjLongConsumer<Uri> timeListener) {
         this.loop = loop;
+        this.timeListener = timeListener;
     }
 
     /**

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 class IncrementalTaskQueueTest {
@@ -121,6 +123,22 @@ class IncrementalTaskQueueTest {
         runAllSlices();
 
         assertThat(String.join("", executed)).isEqualTo("rarararr");
+    }
+
+    @Test
+    void reportsTheTimeOfTasksAndRevocationsByRealm() {
+        var nanosByRealm = new HashMap<Uri, Long>();
+        var slow =
+                new IncrementalTaskQueue(
+                        new SlowLoop(loop, executed),
+                        (realm, nanos) -> nanosByRealm.merge(realm, nanos, Long::sum));
+        slow.add(REALM, task("a", 3));
+        slow.addRevocation(REALM, task("r", 2));
+        slow.add(OTHER_REALM, task("b", 1));
+
+        runAllSlices();
+
+        assertThat(nanosByRealm).isEqualTo(Map.of(REALM, 10_000_000L, OTHER_REALM, 2_000_000L));
     }
 
     /** An event loop on which each executed step takes two milliseconds. */

@@ -37,6 +37,11 @@ public record RealmTrafficView(Realm realm) implements TrafficSource.RealmView {
     }
 
     @Override
+    public long taskNanos() {
+        return realm.policy().counters().taskNanos.sum();
+    }
+
+    @Override
     public Iterator<SessionView> sessions() {
         return realm.members().<SessionView>map(MemberView::new).iterator();
     }

@@ -3,10 +3,12 @@ package io.patchbay.core.runtime;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.support.memory.MemoryPolicy;
+import io.patchbay.wamp.Uri;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A reference-counted registry of the event loops in use. Unused event loops are dropped, because
@@ -15,14 +17,22 @@ import java.util.Map;
 public final class LoopRegistry {
     private final Map<EventLoopExecutor, LoopEntry> entries = new HashMap<>();
     private final MessageCounts releasedCounts = new MessageCounts();
+    private final ObjLongConsumer<Uri> taskTimeListener;
 
-    private static final class LoopEntry {
+    private final class LoopEntry {
         final LoopState state;
         int referenceCount;
 
         LoopEntry(EventLoopExecutor loop) {
-            state = new LoopState(loop);
+            state = new LoopState(loop, taskTimeListener);
         }
+    }
+
+    /**
+     * @param taskTimeListener gets the nanoseconds that a realm uses for long tasks, on any loop
+     */
+    public LoopRegistry(ObjLongConsumer<Uri> taskTimeListener) {
+        this.taskTimeListener = taskTimeListener;
     }
 
     /** Acquires a reference to the event loop's state, creating it if necessary. */

@@ -4,9 +4,11 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.HeapSized;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The state shared by the sessions on one event loop. Written on that event loop; the message
@@ -26,10 +28,13 @@ public final class LoopState {
     /** Senders are paused above this. */
     private volatile long maxBacklogBytes = MAX_BACKLOG_BYTES;
 
-    public LoopState(EventLoopExecutor loop) {
+    /**
+     * @param taskTimeListener gets the nanoseconds that a realm uses of {@link #incrementalTasks}
+     */
+    public LoopState(EventLoopExecutor loop, ObjLongConsumer<Uri> taskTimeListener) {
         this.loop = loop;
         this.deadlines = new TimerWheel(loop);
-        this.incrementalTasks = new IncrementalTaskQueue(loop);
+        this.incrementalTasks = new IncrementalTaskQueue(loop, taskTimeListener);
     }
 
     public EventLoopExecutor loop() {

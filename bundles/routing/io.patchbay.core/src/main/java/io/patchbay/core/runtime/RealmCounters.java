@@ -10,6 +10,9 @@ public final class RealmCounters {
     public final LongAdder publications = new LongAdder();
     public final LongAdder denials = new LongAdder();
 
+    /** The time of the realm's long tasks on all event loops. */
+    public final LongAdder taskNanos = new LongAdder();
+
     private final List<String> resultLabels;
     private final List<String> errorLabels;
 

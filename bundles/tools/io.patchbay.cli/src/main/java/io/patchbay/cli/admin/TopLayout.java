@@ -58,7 +58,7 @@ record TopLayout(List<String> required, List<String> optional) {
                         "publications",
                         "dropped",
                         "denials"),
-                List.of("failed_logins", "disconnects", "bytes/s=payload_bytes"));
+                List.of("task_ms", "failed_logins", "disconnects", "bytes/s=payload_bytes"));
     }
 
     /** Returns lines that neither wrap nor scroll, which would hide the busiest rows. */

@@ -88,6 +88,7 @@ public final class TrafficCommands {
                     "calls",
                     "call_errors",
                     "publications",
+                    "task_ms",
                     "payload_bytes",
                     "dropped",
                     "denials",

@@ -58,6 +58,19 @@ class TopLayoutTest {
     }
 
     @Test
+    void showsTheTaskTimeOfRealms() {
+        Map<String, Object> row = Map.of("realm", "com.acme", "task_ms", 412.0);
+        Object totals = Map.of("history", List.of(row));
+
+        List<String> lines =
+                TopLayout.totalsBy("realm")
+                        .render(List.of(row), totals, "publications", new Screen.Size(24, 80));
+
+        assertThat(lines.get(3)).contains("TASK MS");
+        assertThat(lines.get(4)).contains("412");
+    }
+
+    @Test
     void showsDropsAndDenialsOfRealms() {
         assertThat(render(TopLayout.totalsBy("realm"), "publications").get(3))
                 .endsWith("DROPPED  DENIALS");
