@@ -21,10 +21,13 @@ import java.util.Optional;
  *
  * @param newId the account ID for a user that does not exist yet
  * @param session the ID of the session that requests the change, or 0
+ * @param tenant the realm that is charged for a new user in its SSO realm, or {@code null} if an
+ *     operator creates it
  */
-public record UserRecordBuilder(RecordView users, String newId, long session) {
+public record UserRecordBuilder(
+        RecordView users, String newId, long session, @Nullable Uri tenant) {
     public UserRecordBuilder(RecordView users) {
-        this(users, "", 0);
+        this(users, "", 0, null);
     }
 
     /**
@@ -55,7 +58,8 @@ public record UserRecordBuilder(RecordView users, String newId, long session) {
     private UserRevision revision(Uri realm, UserRecord user) {
         UserRecord previous = users.findUser(realm, user.username()).orElse(null);
         if (previous == null) {
-            return UserRevision.of(newId);
+            UserRevision first = UserRevision.of(newId);
+            return tenant == null || tenant.equals(realm) ? first : first.withCreatedIn(tenant);
         }
         boolean hasSameCredentials =
                 previous.passwordHash().equals(user.passwordHash())

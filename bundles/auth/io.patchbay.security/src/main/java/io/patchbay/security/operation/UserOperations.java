@@ -222,7 +222,7 @@ public record UserOperations(
      * A definition without keys keeps those of the SSO user, so their removal is a step of its own.
      */
     private void removeKeys(RecordTransaction transaction, Uri sso, String username) {
-        var builder = new UserRecordBuilder(transaction, "", callerSessionId);
+        var builder = new UserRecordBuilder(transaction, "", callerSessionId, null);
         transaction
                 .findUser(sso, username)
                 .map(
@@ -518,8 +518,9 @@ public record UserOperations(
                         ? null
                         : requireRealm(transaction, sso).uri();
         String newId = UUID.randomUUID().toString();
+        Uri tenant = RealmRecord.MASTER.equals(callerRealm) ? null : realm;
         Map<RecordId, byte[]> records =
-                new UserRecordBuilder(transaction, newId, callerSessionId)
+                new UserRecordBuilder(transaction, newId, callerSessionId, tenant)
                         .build(realm, user, passwordHash, ssoRealm);
         if (sso != null && isProtected(transaction, realm, sso, name)) {
             if (setsCredentials) {

@@ -147,6 +147,14 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
         };
     }
 
+    /** Returns the realm to whose tickets this marker is limited, or empty for any other record. */
+    public Optional<String> revokedTicketRealm() {
+        String[] names = key.split(String.valueOf(SEPARATOR), -1);
+        return map.equals(REVOCATIONS) && names.length > 3 && names[1].equals(TICKETS)
+                ? Optional.of(names[names.length - 1]).filter(scope -> !scope.isEmpty())
+                : Optional.empty();
+    }
+
     public static String mapOf(TokenKind kind) {
         return kind == TokenKind.TICKET ? TICKETS : TOKENS;
     }

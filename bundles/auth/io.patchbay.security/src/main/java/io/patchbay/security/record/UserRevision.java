@@ -1,6 +1,9 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Set;
@@ -14,10 +17,18 @@ import java.util.Set;
  *     another user, or 0
  * @param credentials the credential version from before the password was rehashed, or empty
  * @param changedBy the ID of the session that last changed the credentials, or 0
+ * @param createdIn for an SSO user that a tenant has created, the realm of that tenant, which is
+ *     charged for the record
  */
-public record UserRevision(String id, long nameOwnedSince, String credentials, long changedBy) {
+public record UserRevision(
+        String id,
+        long nameOwnedSince,
+        String credentials,
+        long changedBy,
+        @Nullable Uri createdIn) {
     public static final String ID = "account_id";
     public static final String NAME_OWNED_SINCE = "name_owned_since";
+    public static final String CREATED_IN = "created_in";
     private static final String CREDENTIALS = "credentials_version";
     private static final String CHANGED_BY = "credentials_changed_by";
 
@@ -25,12 +36,16 @@ public record UserRevision(String id, long nameOwnedSince, String credentials, l
     public static final Set<String> CREDENTIAL_FIELDS = Set.of(CREDENTIALS, CHANGED_BY);
 
     public static UserRevision of(String id) {
-        return new UserRevision(id, 0, "", 0);
+        return new UserRevision(id, 0, "", 0, null);
     }
 
     /** Returns a revision of the same account. */
     public UserRevision withCredentials(String version, long session) {
-        return new UserRevision(id, nameOwnedSince, version, session);
+        return new UserRevision(id, nameOwnedSince, version, session, createdIn);
+    }
+
+    public UserRevision withCreatedIn(Uri realm) {
+        return new UserRevision(id, nameOwnedSince, credentials, changedBy, realm);
     }
 
     static UserRevision read(ConfigReader user) {
@@ -38,7 +53,8 @@ public record UserRevision(String id, long nameOwnedSince, String credentials, l
                 user.get(ID).asString(""),
                 user.has(NAME_OWNED_SINCE) ? user.get(NAME_OWNED_SINCE).asLong() : 0,
                 user.get(CREDENTIALS).asString(""),
-                user.has(CHANGED_BY) ? user.get(CHANGED_BY).asLong() : 0);
+                user.has(CHANGED_BY) ? user.get(CHANGED_BY).asLong() : 0,
+                RealmRecord.readOptionalUri(user.get(CREATED_IN)));
     }
 
     public void write(Map<String, Object> user) {
@@ -53,6 +69,9 @@ public record UserRevision(String id, long nameOwnedSince, String credentials, l
         }
         if (changedBy != 0) {
             user.put(CHANGED_BY, changedBy);
+        }
+        if (createdIn != null) {
+            user.put(CREATED_IN, createdIn.toString());
         }
     }
 }

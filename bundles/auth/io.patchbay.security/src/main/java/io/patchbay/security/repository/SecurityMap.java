@@ -1,20 +1,27 @@
 package io.patchbay.security.repository;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.merge.Fact;
 import io.patchbay.security.merge.RecordEnvelope;
 import io.patchbay.security.merge.RecordFacts;
+import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordLimits;
+import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRevision;
 import io.patchbay.spi.store.RecordCharge;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoredMap;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Tells the store what the records of a security map cost, and which writes revoke access. */
@@ -69,6 +76,39 @@ record SecurityMap(String name) implements StoredMap {
             case RecordId.DOCUMENTS -> 2 * decoded;
             default -> decoded;
         };
+    }
+
+    /** Charges a tenant for the users, tickets and revocations that it adds to its SSO realm. */
+    @Override
+    public Optional<String> chargedRealm(String key, byte[] value) {
+        var id = new RecordId(name, key);
+        return switch (name) {
+            case RecordId.USERS ->
+                    findRealm(id, value, UserRevision.CREATED_IN, RealmRecord::readUri);
+            case RecordId.TICKETS ->
+                    findRealm(
+                            id,
+                            value,
+                            "issuer",
+                            issuer -> RealmRecord.readUri(issuer.get("realm")));
+            default -> id.revokedTicketRealm();
+        };
+    }
+
+    private static Optional<String> findRealm(
+            RecordId id, byte[] value, String field, Function<ConfigReader, Uri> parser) {
+        byte[] payload = RecordEnvelope.payloadOf(value);
+        // Most users lack the field, and need not be decoded.
+        if (!new String(payload, StandardCharsets.ISO_8859_1).contains('"' + field + '"')) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    RecordView.parse(id, payload, json -> parser.apply(json.get(field)))
+                            .toString());
+        } catch (ConfigException e) {
+            return Optional.empty(); // reported by the code that uses the record
+        }
     }
 
     /** Charges the marker of a revocation in advance, so that it fits into a full realm. */

@@ -147,9 +147,7 @@ final class StoreQuota implements AutoCloseable {
         // Only the last change of a key takes effect.
         for (Change change : changes.reversed()) {
             if (seen.add(change.map() + '\0' + change.key())) {
-                byRealm.computeIfAbsent(
-                                usage.ownerOf(change.map(), change.key()),
-                                realm -> new ArrayList<>())
+                byRealm.computeIfAbsent(usage.chargedRealm(change), realm -> new ArrayList<>())
                         .add(new Growth(change, usage.growthOf(change, isReplicating)));
             }
         }
@@ -162,6 +160,18 @@ final class StoreQuota implements AutoCloseable {
         if (bytes <= 0) {
             return 0;
         }
+        requireRoom(realm, bytes, growths);
+        // Removed records leave tombstones in their owner, which must stay within its limit too.
+        growths.stream()
+                .map(growth -> usage.ownerOf(growth.change.map(), growth.change.key()))
+                .filter(owner -> !owner.equals(realm))
+                .distinct()
+                .forEach(owner -> requireRoom(owner, 0, growths));
+        usage.addPending(realm, bytes);
+        return bytes;
+    }
+
+    private void requireRoom(String realm, long bytes, List<Growth> growths) {
         long limit = limitOf(realm, capacity());
         if (usage.bytesOf(realm) + bytes > limit && !mayExceedLimit(realm, growths)) {
             NodeMemory.SHARED.realm(Uri.of(realm)).increment(PressureAction.REFUSE);
@@ -170,8 +180,6 @@ final class StoreQuota implements AutoCloseable {
                     "memory limit reached: " + describe(realm, limit),
                     null);
         }
-        usage.addPending(realm, bytes);
-        return bytes;
     }
 
     private long limitOf(String realm, long capacity) {

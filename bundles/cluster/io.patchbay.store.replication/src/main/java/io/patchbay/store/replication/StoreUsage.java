@@ -79,12 +79,14 @@ final class StoreUsage implements AutoCloseable {
     private void count(String map, int sign) {
         storage.forEach(
                 map,
-                (key, value) ->
-                        charge(
-                                map,
-                                key,
-                                sign * (RecordCharge.ofKey(key) + value.length),
-                                sign * derivedBytes(map, key, value)));
+                (key, value) -> {
+                    charge(
+                            map,
+                            key,
+                            sign * (RecordCharge.ofKey(key) + value.length),
+                            sign * derivedBytes(map, key, value));
+                    transfer(map, key, value, sign);
+                });
         if (Replica.isReplicated(map)) {
             storage.forEach(
                     Replica.metadataMap(map),
@@ -107,6 +109,8 @@ final class StoreUsage implements AutoCloseable {
                     key,
                     length(value) - length(previous),
                     derivedBytes(map, key, value) - derivedBytes(map, key, previous));
+            transfer(map, key, previous, -1);
+            transfer(map, key, value, 1);
         } else {
             charge(map, key, metadataBytes(value) - metadataBytes(previous), 0);
         }
@@ -118,6 +122,39 @@ final class StoreUsage implements AutoCloseable {
             }
         }
         listener.run();
+    }
+
+    /** Moves the charge of a record from its owner to its charged realm, or back. */
+    private void transfer(String map, String key, byte @Nullable [] value, int sign) {
+        String owner = ownerOf(map, key);
+        String charged = chargedRealm(map, key, value);
+        if (!charged.equals(owner)) {
+            long stored = sign * (RecordCharge.ofKey(key) + length(value));
+            long derived = sign * derivedBytes(map, key, value);
+            add(charged, stored, derived);
+            add(owner, -stored, -derived);
+        }
+    }
+
+    /** Returns the URI of the realm that is charged for a change, or gets back what it frees. */
+    String chargedRealm(Change change) {
+        byte[] value = change.value();
+        return chargedRealm(
+                change.map(),
+                change.key(),
+                value == null ? storage.read(change.map(), change.key()) : value);
+    }
+
+    private String chargedRealm(String map, String key, byte @Nullable [] value) {
+        String owner = ownerOf(map, key);
+        try {
+            return value == null
+                    ? owner
+                    : declarationOf(map).chargedRealm(key, value).orElse(owner);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("Failed to find the realm to charge in {}; charging the owner", map, e);
+            return owner;
+        }
     }
 
     /** Returns the bytes that a local change would add, which are negative if it frees some. */
@@ -162,7 +199,7 @@ final class StoreUsage implements AutoCloseable {
         return declarations.getOrDefault(map, () -> map);
     }
 
-    /** Returns the URI of the realm to which a record is charged. */
+    /** Returns the URI of the realm in a key, or of the master realm if the map is undeclared. */
     String ownerOf(String map, String key) {
         if (!declarations.containsKey(map)) {
             return MASTER;

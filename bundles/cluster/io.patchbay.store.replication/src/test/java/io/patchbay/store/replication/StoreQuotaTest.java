@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.spi.store.Change;
+import io.patchbay.spi.store.StoredMap;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -84,6 +86,50 @@ class StoreQuotaTest {
 
         IntStream.range(0, 10).forEach(i -> write(remove("growing", i)));
         assertThat(NodeHealth.problems()).extracting(Problem::subject).doesNotContain("growing");
+    }
+
+    /** A map whose records are charged to the realm {@code tenant} and their first byte. */
+    private record SharedMap(String name) implements StoredMap {
+        @Override
+        public Optional<String> chargedRealm(String key, byte[] value) {
+            return Optional.of("tenant" + value[0]);
+        }
+    }
+
+    private static Change putShared(int tenant, Object name, int bytes) {
+        byte[] value = new byte[bytes];
+        value[0] = (byte) tenant;
+        return Change.put(MAP, "shared\0" + name, value);
+    }
+
+    @Test
+    void keepsRoomInSharedRealmWhenOneTenantIsFull() {
+        quota.declare(new SharedMap(MAP));
+
+        assertThat(countAdmitted(i -> write(putShared(1, i, 9_600)))).isBetween(45L, 50L);
+
+        assertThat(quota.usage().bytesOf("shared")).isZero();
+        assertThat(write(putShared(2, "other", 9_600))).isTrue();
+        assertThat(write(remove("shared", 0))).isTrue();
+        assertThat(quota.usage().bytesOf("shared")).as("the tombstone").isBetween(1L, 1000L);
+        try (var restarted = new StoreQuota(local, CAPACITY)) {
+            restarted.declare(new SharedMap(MAP));
+            for (String realm : List.of("shared", "tenant1", "tenant2", StoreUsage.MASTER)) {
+                assertThat(restarted.usage().bytesOf(realm))
+                        .isEqualTo(quota.usage().bytesOf(realm));
+            }
+        }
+    }
+
+    @Test
+    void limitsTombstonesOfTenantInSharedRealmButRemovesItsRecords() {
+        quota.declare(new SharedMap(MAP));
+        write(putShared(1, "old", 10));
+
+        countAdmitted(i -> write(putShared(1, i, 10)) && write(remove("shared", i)));
+
+        assertThat(quota.usage().total()).isBetween(CAPACITY * 4 / 10, CAPACITY * 6 / 10);
+        assertThat(write(remove("shared", "old"))).isTrue();
     }
 
     @Test

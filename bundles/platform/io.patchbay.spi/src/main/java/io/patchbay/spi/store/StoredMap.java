@@ -3,6 +3,8 @@ package io.patchbay.spi.store;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
+import java.util.Optional;
+
 /**
  * Declares a map whose records belong to realms; see {@link Store#declare}. A key is the URI of the
  * owning realm, optionally followed by NUL and any text.
@@ -21,6 +23,16 @@ public interface StoredMap {
      */
     default long derivedBytes(String key, byte[] value) {
         return 0;
+    }
+
+    /**
+     * Returns the URI of the realm that is charged for a record, if that is not its owner. A realm
+     * that creates records in a shared realm then cannot use up the quota of that realm. A new
+     * record also needs an owner that is not full, because the owner is still charged for
+     * tombstones and concurrent versions.
+     */
+    default Optional<String> chargedRealm(String key, byte[] value) {
+        return Optional.empty();
     }
 
     /**
