@@ -235,12 +235,26 @@ final class Testaments {
         RouterSession session = testaments.session;
         String node = realm.peers().localNodeName();
         // A removal must stay too small to be charged, so that a full realm cannot refuse it.
+        boolean isRemoval = encoded.isEmpty();
         Payload arguments =
-                encoded.isEmpty()
+                isRemoval
                         ? Payload.of(node, encoded)
                         : Payload.of(node, encoded, IdentityCodec.encode(session.identity()));
         var request = new Message.Call(1, Dict.EMPTY, REPLICATE, arguments);
-        backup.query(session, request, response -> session.loop().execute(onComplete));
+        Consumer<@Nullable Message> onResponse =
+                response -> {
+                    // A backup that has no room to decode the update still has the earlier
+                    // replica, and would publish the testaments that have been flushed since.
+                    if (response instanceof Message.Error && !isRemoval) {
+                        sendReplica(testaments, backup, List.of(), onComplete);
+                    } else {
+                        onComplete.run();
+                    }
+                };
+        backup.query(
+                session,
+                request,
+                response -> session.loop().execute(() -> onResponse.accept(response)));
     }
 
     /** Stores the testaments of a remote session, replacing any earlier replica. */

@@ -1,6 +1,8 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.RouterKit;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
@@ -67,6 +69,14 @@ final class InMemoryCluster implements AutoCloseable {
     /** Joins a client on the given node. */
     TestClient client(int index) {
         return kits.get(index).join();
+    }
+
+    /** Makes a node refuse the traffic of the realm until the returned account is closed. */
+    MemoryAccount fillRealm(int index) {
+        MemoryBudget realm = kits.get(index).realm().policy().memory();
+        MemoryAccount filler = realm.openUnsheddable("the test");
+        filler.reserve(realm.available(MemoryBudget.Use.TRAFFIC));
+        return filler;
     }
 
     void settle() {

@@ -100,6 +100,26 @@ class TestamentFailoverTest {
     }
 
     @Test
+    void neverPublishesFlushedTestamentWhoseBackupWasFull() {
+        subscribers.forEach(subscriber -> subscriber.subscribe(TOPIC));
+        TestClient client = nodes.client(0);
+        client.call("wamp.session.add_testament", TOPIC, List.of("flushed"));
+        client.next(Message.Result.class);
+        var large = List.<Object>of("com.example.other", List.of("x".repeat(20_000)));
+        client.call("wamp.session.add_testament", Payload.of(large, Map.of("scope", "detached")));
+        client.next(Message.Result.class);
+
+        List<MemoryAccount> fillers = List.of(nodes.fillRealm(1), nodes.fillRealm(2));
+        client.call("wamp.session.flush_testaments");
+        client.next(Message.Result.class);
+        fillers.forEach(MemoryAccount::close);
+        nodes.isolate(0);
+        nodes.get(1).advance(PAST_GRACE_PERIOD);
+
+        assertAllReceived();
+    }
+
+    @Test
     void publishesManyTestamentsInBatches() {
         int sessions = 3 * IncrementalTaskQueue.BATCH_SIZE;
         subscribers.getFirst().subscribe(TOPIC);
