@@ -202,7 +202,7 @@ final class ChannelReader {
                 ValueReader body = format.newReader();
                 body.reset(data, bodyOffset, bodyLength);
                 Dict details = Dict.of(body.readMap(new DecodeBudget()));
-                remoteCallers.add(new RemoteCallerSession(channel, realm, session, details));
+                remoteCallers.add(RemoteCallerSession.open(channel, realm, session, details));
             }
             return;
         }
@@ -266,7 +266,11 @@ final class ChannelReader {
             case Message.Call m -> {
                 RemoteCallerSession caller = remoteCaller(session);
                 caller.receivedCalls++;
-                realm.dealer().receive(caller.dealerSession, m);
+                if (caller.isRefused) {
+                    caller.refuse(m);
+                } else {
+                    realm.dealer().receive(caller.dealerSession, m);
+                }
             }
             case Message.Cancel m -> realm.dealer().receive(remoteCaller(session).dealerSession, m);
             case Message.Result m -> {

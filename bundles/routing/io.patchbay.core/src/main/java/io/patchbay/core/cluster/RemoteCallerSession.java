@@ -7,14 +7,19 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
+import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.PressureAction;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import java.net.SocketAddress;
 import java.util.LinkedHashMap;
@@ -42,13 +47,29 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
     /** The number of outages of the channel for which the calls have been aborted. */
     int outages;
 
+    /** Whether the realm had no room for the caller's details, so that its calls must fail. */
+    final boolean isRefused;
+
     private int pauseCount;
 
     /**
+     * Opens a proxy, without the details if they do not fit. A proxy cannot be disconnected to make
+     * room, so the callers of several nodes could otherwise exceed the heap of this one. Small
+     * details always fit, because {@link RemoteCallers} limits the number of idle proxies.
+     *
      * @param details the result of {@link #callerDetails} on the caller's node
      */
-    RemoteCallerSession(PeerChannel channel, Realm realm, long id, Dict details) {
+    static RemoteCallerSession open(PeerChannel channel, Realm realm, long id, Dict details) {
+        long bytes = details.heapSize();
+        boolean fits =
+                bytes <= PROXY_BYTES || bytes <= realm.policy().memory().available(Use.STATE);
+        return new RemoteCallerSession(channel, realm, id, fits ? details : Dict.EMPTY, !fits);
+    }
+
+    private RemoteCallerSession(
+            PeerChannel channel, Realm realm, long id, Dict details, boolean isRefused) {
         super(channel, realm, client(id, details));
+        this.isRefused = isRefused;
         session.memory().charge(PROXY_BYTES + details.heapSize());
     }
 
@@ -131,6 +152,18 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
                         FrameType.CALL_REJECTED, realm.clusterName(), session.id(), rejection);
         session.queue().onQueued(payload);
         return sent;
+    }
+
+    /** Fails a call of a refused caller, whose next call then brings its details again. */
+    void refuse(Message.Call call) {
+        realm.policy().memory().report(PressureAction.REFUSE, "remote caller " + session.id());
+        RequestValidator.of(session, call).reject(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
+        reportIdle();
+    }
+
+    /** Asks the peer to withdraw the caller, unless it has sent another call meanwhile. */
+    void reportIdle() {
+        channel.writer.sendNumbers(FrameType.CALLER_IDLE, session.id(), receivedCalls);
     }
 
     /** Applies or releases back-pressure from the remote caller. Pauses are reference-counted. */

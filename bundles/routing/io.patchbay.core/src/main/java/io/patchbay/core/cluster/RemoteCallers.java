@@ -65,8 +65,7 @@ final class RemoteCallers {
         RemoteCallerSession oldest = rotation.removeFirst();
         rotation.add(oldest);
         if (oldest.dealerSession.calls().size() == 0) {
-            channel.writer.sendNumbers(
-                    FrameType.CALLER_IDLE, oldest.session.id(), oldest.receivedCalls);
+            oldest.reportIdle();
         }
     }
 
