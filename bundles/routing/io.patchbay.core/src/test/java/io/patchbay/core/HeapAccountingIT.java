@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -67,7 +68,9 @@ class HeapAccountingIT {
         AUTHORIZER,
         EVENT_LOOP,
         CHANNEL,
-        EVENT_LOOP_OF_OTHER_NODE
+        EVENT_LOOP_OF_OTHER_NODE,
+        /** The other node stays connected, but reads nothing. */
+        SLOW_PEER
     }
 
     @AfterEach
@@ -129,8 +132,9 @@ class HeapAccountingIT {
             case EVENT_LOOP -> stall(near, RECEIVER_LOOP);
             case CHANNEL -> stall(near, 1, 2);
             case EVENT_LOOP_OF_OTHER_NODE -> stall(far, RECEIVER_LOOP);
+            case SLOW_PEER -> stall(far, 0, 1, 2);
         }
-        if (wait != Wait.CHANNEL && wait != Wait.EVENT_LOOP_OF_OTHER_NODE) {
+        if (!Set.of(Wait.CHANNEL, Wait.EVENT_LOOP_OF_OTHER_NODE, Wait.SLOW_PEER).contains(wait)) {
             return near;
         }
         near.link(far);
