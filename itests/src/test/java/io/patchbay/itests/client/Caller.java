@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -107,6 +108,21 @@ public final class Caller implements AutoCloseable {
     public long subscribe(String topic, Map<String, Object> options) throws IOException {
         client.request(Wamp.SUBSCRIBE, options, topic);
         return (long) nextNonEvent().get(2);
+    }
+
+    /** Subscribes to all topics at once, and returns the URIs of the errors. */
+    public List<Object> subscribeErrors(List<String> topics) throws IOException {
+        for (String topic : topics) {
+            client.request(Wamp.SUBSCRIBE, Map.of(), topic);
+        }
+        var errors = new ArrayList<Object>();
+        for (int i = 0; i < topics.size(); i++) {
+            List<Object> response = nextNonEvent();
+            if (!response.get(0).equals((long) Wamp.SUBSCRIBED)) {
+                errors.add(response.get(4));
+            }
+        }
+        return errors;
     }
 
     public long register(String procedure) throws IOException {

@@ -147,7 +147,7 @@ class OverloadIT {
                         });
         assertOthersAreServed(10);
         baseline = router.metric(USED);
-        heapBaseline = totalBytes(liveHeapHistogram());
+        heapBaseline = router.liveHeapBytes();
     }
 
     private static RouterProcess startRouter(String name, String seeds) throws IOException {
@@ -295,8 +295,8 @@ class OverloadIT {
         RouterProcess.eventually()
                 .untilAsserted(
                         () -> {
-                            String histogram = liveHeapHistogram();
-                            assertThat(totalBytes(histogram))
+                            String histogram = router.liveHeapHistogram();
+                            assertThat(RouterProcess.totalBytes(histogram))
                                     .as(() -> histogram.substring(0, 3000))
                                     .isLessThan(heapBaseline + stored + HEAP_SLACK_BYTES);
                         });
@@ -361,18 +361,5 @@ class OverloadIT {
             sum += each.metric("patchbay_memory_actions_total\\{action=\"(refuse|disconnect)\"}");
         }
         return sum;
-    }
-
-    /** Lists the objects that survive a full collection, by class. */
-    private static String liveHeapHistogram() throws IOException {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Process process =
-                new ProcessBuilder(jcmd, Long.toString(router.handle().pid()), "GC.class_histogram")
-                        .start();
-        return new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-    }
-
-    private static long totalBytes(String histogram) {
-        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 }

@@ -1,6 +1,5 @@
 package io.patchbay.itests.distribution;
 
-import java.nio.file.NoSuchFileException;
 import static org.awaitility.Awaitility.await;
 import static org.awaitility.pollinterval.IterativePollInterval.iterative;
 
@@ -18,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
@@ -215,6 +215,23 @@ public final class RouterProcess extends TestRouter {
             }
         }
         return messages;
+    }
+
+    /** Lists the objects that survive a full collection, by class. */
+    String liveHeapHistogram() throws IOException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Process process =
+                new ProcessBuilder(jcmd, Long.toString(handle().pid()), "GC.class_histogram")
+                        .start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+
+    static long totalBytes(String histogram) {
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    }
+
+    long liveHeapBytes() throws IOException {
+        return totalBytes(liveHeapHistogram());
     }
 
     /** Returns an Awaitility factory whose timeout is long enough for a busy machine. */
