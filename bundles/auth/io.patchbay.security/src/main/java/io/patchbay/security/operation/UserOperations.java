@@ -518,7 +518,7 @@ public record UserOperations(
                         ? null
                         : requireRealm(transaction, sso).uri();
         String newId = UUID.randomUUID().toString();
-        Uri tenant = RealmRecord.MASTER.equals(callerRealm) ? null : realm;
+        Uri tenant = Objects.equals(callerRealm, RealmRecord.MASTER) ? null : realm;
         Map<RecordId, byte[]> records =
                 new UserRecordBuilder(transaction, newId, callerSessionId, tenant)
                         .build(realm, user, passwordHash, ssoRealm);
