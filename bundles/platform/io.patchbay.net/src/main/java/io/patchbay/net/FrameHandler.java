@@ -131,11 +131,18 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             if (heartbeat != null) {
                 heartbeat.onDataReceived();
             }
+            connection.beginTurn();
             read(in);
             chargeInput();
         } finally {
             in.release();
         }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        connection.endTurn();
+        context.fireChannelReadComplete();
     }
 
     @Override
@@ -220,6 +227,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             processLarge(data, offset, length, length, this::deliverMessage);
         } else if (connection.handler() != null) {
             connection.handler().receive(data, offset, length);
+            connection.onMessageProcessed();
         }
     }
 

@@ -72,6 +72,15 @@ public abstract class NettyConnection implements SharingConnection {
 
     private static final Duration MEMORY_RETRY_DELAY = Duration.ofMillis(100);
 
+    /**
+     * How long a session's messages are processed before it waits for a turn of its realm. One read
+     * can hold thousands of messages, and a tenant controls what each of them costs.
+     */
+    private static final long TURN_NANOS = Duration.ofMillis(10).toNanos();
+
+    /** The same while other sessions of the realm wait, so that more sessions gain no time. */
+    private static final long CONTENDED_TURN_NANOS = 250_000;
+
     private static final AttributeKey<NettyConnection> KEY =
             AttributeKey.valueOf(NettyConnection.class, "connection");
 
@@ -101,6 +110,9 @@ public abstract class NettyConnection implements SharingConnection {
     private boolean handlerReading = true;
     private boolean pausedByTransport;
     private boolean pausedByCongestion;
+    private boolean pausedForTurn;
+    private boolean isInTurn;
+    private long turnEndNanos;
     private boolean reading = true;
     private int readStateChanges;
     private boolean resumeScheduled;
@@ -290,7 +302,9 @@ public abstract class NettyConnection implements SharingConnection {
      */
     final boolean deferDisconnect(Runnable disconnect) {
         boolean isHeldBack =
-                pausedByCongestion || resumeScheduled || (pausedByTransport && handlerReading);
+                pausedByCongestion
+                        || resumeScheduled
+                        || ((pausedByTransport || pausedForTurn) && handlerReading);
         if (!isHeldBack || !mayDeliverAfterClose()) {
             return false;
         }
@@ -479,6 +493,43 @@ public abstract class NettyConnection implements SharingConnection {
     final void setPausedByCongestion(boolean paused) {
         pausedByCongestion = paused;
         updateReading();
+    }
+
+    /** Starts to time the processing of input, unless it is being timed. */
+    final void beginTurn() {
+        if (!isInTurn && authenticated && !realm.equals(NO_REALM)) {
+            beginTurn(loop.longTasks().hasTasks(realm) ? CONTENDED_TURN_NANOS : TURN_NANOS);
+        }
+    }
+
+    private void beginTurn(long nanos) {
+        isInTurn = true;
+        turnEndNanos = loop.nanoTime() + nanos;
+    }
+
+    final void endTurn() {
+        isInTurn = false;
+    }
+
+    /** Pauses reading until the realm's next turn, if this one is over. */
+    final void onMessageProcessed() {
+        if (isInTurn && !pausedForTurn && loop.nanoTime() - turnEndNanos >= 0) {
+            pausedForTurn = true;
+            updateReading();
+            loop.longTasks().add(realm, this::takeTurn);
+        }
+    }
+
+    /** Delivers the buffered input within the task, so that its time counts for the realm. */
+    private boolean takeTurn() {
+        pausedForTurn = false;
+        if (!closing) {
+            resumeScheduled = true;
+            updateReading();
+            beginTurn(TURN_NANOS / 2);
+            resume();
+        }
+        return false;
     }
 
     @Override
@@ -707,7 +758,12 @@ public abstract class NettyConnection implements SharingConnection {
     }
 
     private void updateReading() {
-        boolean enabled = closing || (handlerReading && !pausedByTransport && !pausedByCongestion);
+        boolean enabled =
+                closing
+                        || (handlerReading
+                                && !pausedByTransport
+                                && !pausedByCongestion
+                                && !pausedForTurn);
         if (enabled == reading) {
             return;
         }
@@ -723,6 +779,7 @@ public abstract class NettyConnection implements SharingConnection {
 
     private void resume() {
         resumeScheduled = false;
+        beginTurn();
         try {
             if (reading && (closing || drainBacklog()) && reading) {
                 if (deferredDisconnect == null) {
@@ -733,6 +790,8 @@ public abstract class NettyConnection implements SharingConnection {
             }
         } catch (RuntimeException e) {
             onTaskFailure(e);
+        } finally {
+            endTurn();
         }
     }
 }

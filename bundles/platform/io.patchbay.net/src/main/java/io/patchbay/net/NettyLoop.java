@@ -31,7 +31,7 @@ public final class NettyLoop implements EventLoopExecutor {
     private final LargeMessageLimiter largeMessages;
     private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
     private final Runnable flush = this::flush;
-    private final IncrementalTaskQueue deferredFlushes = new IncrementalTaskQueue(this);
+    private final IncrementalTaskQueue longTasks = new IncrementalTaskQueue(this);
     private List<NettyConnection> dirty = new ArrayList<>();
     private List<NettyConnection> flushing = new ArrayList<>();
 
@@ -117,6 +117,11 @@ public final class NettyLoop implements EventLoopExecutor {
         dirty.add(connection);
     }
 
+    /** Returns the queue in which connections wait to flush, or to continue their input. */
+    IncrementalTaskQueue longTasks() {
+        return longTasks;
+    }
+
     /** Returns whether so many connections await the flush that spare capacity would add up. */
     boolean hasManyUnflushed() {
         return dirty.size() > MANY_CONNECTIONS;
@@ -138,10 +143,8 @@ public final class NettyLoop implements EventLoopExecutor {
         if (immediate < batch.size()) {
             // After an event for many subscribers, the system calls would block the loop.
             var remainder = new ArrayList<>(batch.subList(immediate, batch.size()));
-            // Connections know no realm, and this queue has no other tasks.
-            deferredFlushes.add(
-                    RealmDirectory.MASTER,
-                    IncrementalTaskQueue.forEach(remainder.iterator(), NettyConnection::flush));
+            // The batch has the connections of any realm.
+            longTasks.forEach(RealmDirectory.MASTER, remainder.iterator(), NettyConnection::flush);
         }
         batch.clear();
     }

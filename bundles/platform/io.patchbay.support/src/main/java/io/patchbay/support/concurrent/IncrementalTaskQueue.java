@@ -174,17 +174,34 @@ public final class IncrementalTaskQueue {
         }
     }
 
-    /** Returns a task that applies an action to all items, in batches. */
-    public static <T> BooleanSupplier forEach(Iterator<T> items, Consumer<T> action) {
-        return forEach(items, action, () -> {});
+    /** Returns whether a realm has a task that is waiting or running. */
+    public boolean hasTasks(Uri realm) {
+        return others.byRealm.containsKey(realm) || revocations.byRealm.containsKey(realm);
     }
 
-    /** Returns a task that applies an action to all items, in batches, and then runs a callback. */
-    public static <T> BooleanSupplier forEach(
+    /** Adds a task that applies an action to all items, in batches. */
+    public <T> void forEach(Uri realm, Iterator<T> items, Consumer<T> action) {
+        forEach(realm, items, action, () -> {});
+    }
+
+    /** Adds a task that applies an action to all items, in batches, and then runs a callback. */
+    public <T> void forEach(Uri realm, Iterator<T> items, Consumer<T> action, Runnable onComplete) {
+        add(realm, inBatches(items, action, onComplete));
+    }
+
+    /**
+     * Returns the step of such a task. A batch also ends with the time slice, because one item can
+     * cause any amount of work, such as a meta event for thousands of subscribers.
+     */
+    public <T> BooleanSupplier inBatches(
             Iterator<T> items, Consumer<T> action, Runnable onComplete) {
         return () -> {
+            long start = loop.nanoTime();
             for (int i = 0; i < BATCH_SIZE && items.hasNext(); i++) {
                 action.accept(items.next());
+                if (loop.nanoTime() - start >= TIME_SLICE_NANOS) {
+                    break;
+                }
             }
             if (items.hasNext()) {
                 return true;

@@ -6,7 +6,6 @@ import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.traffic.TraceStep;
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -66,12 +65,11 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
                 Arrays.stream(Arrays.copyOf(subscribers, size)).filter(Objects::nonNull);
         loopState
                 .incrementalTasks()
-                .add(
+                .forEach(
                         realm,
-                        IncrementalTaskQueue.forEach(
-                                current.iterator(),
-                                subscriber -> visitor.accept(subscriber.session.id()),
-                                onComplete));
+                        current.iterator(),
+                        subscriber -> visitor.accept(subscriber.session.id()),
+                        onComplete);
     }
 
     /** Iterates from the end, because a removal moves the last subscriber towards the start. */

@@ -11,7 +11,6 @@ import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ResumableChannelHandler;
 import io.patchbay.spi.realm.RealmDirectory;
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
@@ -303,9 +302,7 @@ final class PeerChannel implements ResumableChannelHandler {
         announcedCallers.drain(callers::add);
         loopState
                 .incrementalTasks()
-                .add(
-                        RealmDirectory.MASTER,
-                        IncrementalTaskQueue.forEach(
-                                callers.iterator(), AnnouncedCaller::removeListener));
+                .forEach(
+                        RealmDirectory.MASTER, callers.iterator(), AnnouncedCaller::removeListener);
     }
 }

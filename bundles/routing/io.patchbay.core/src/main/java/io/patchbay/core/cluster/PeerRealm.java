@@ -11,7 +11,6 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
@@ -202,11 +201,10 @@ final class PeerRealm implements RemoteDealer {
             Dealer dealer = realm.dealer();
             loopState
                     .incrementalTasks()
-                    .add(
+                    .forEach(
                             realm.uri(),
-                            IncrementalTaskQueue.forEach(
-                                    dealer.registry().entries(),
-                                    entry -> dealer.registrations().refresh(this, entry)));
+                            dealer.registry().entries(),
+                            entry -> dealer.registrations().refresh(this, entry));
         }
     }
 

@@ -2,7 +2,6 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.spi.realm.RealmDirectory;
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -83,10 +82,10 @@ final class RemoteCallers {
         outages++;
         channel.loopState
                 .incrementalTasks()
-                .add(
+                .forEach(
                         RealmDirectory.MASTER,
-                        IncrementalTaskQueue.forEach(
-                                byId.values().iterator(), this::abortCallsAfterOutage));
+                        byId.values().iterator(),
+                        this::abortCallsAfterOutage);
     }
 
     /** Also precedes each use of a proxy, so that a late batch cannot abort a later call. */
@@ -106,9 +105,6 @@ final class RemoteCallers {
         callers.forEach(caller -> caller.session.memory().discard());
         channel.loopState
                 .incrementalTasks()
-                .add(
-                        RealmDirectory.MASTER,
-                        IncrementalTaskQueue.forEach(
-                                callers.iterator(), RemoteCallerSession::close));
+                .forEach(RealmDirectory.MASTER, callers.iterator(), RemoteCallerSession::close);
     }
 }

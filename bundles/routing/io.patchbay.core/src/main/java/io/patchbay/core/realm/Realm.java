@@ -186,7 +186,7 @@ public final class Realm implements RealmPeers {
         forEachSession(
                 member -> {
                     member.session().authorization().releaseOutdatedPermissions();
-                    ReauthorizationTask.start(member, null);
+                    member.reauthorizeLater();
                 });
         if (previous instanceof SuspendedSecurity suspended) {
             suspended.resumed().complete(null);
@@ -195,7 +195,8 @@ public final class Realm implements RealmPeers {
 
     /** Revokes the subscriptions and registrations that a new authorizer denies. */
     public void reauthorize(Authorizer added) {
-        forEachSession(member -> ReauthorizationTask.start(member, added));
+        forEachSession(
+                member -> member.revokeLater(() -> ReauthorizationTask.start(member, added)));
     }
 
     /** Queues the requests of untrusted sessions until the next {@link #update}. */
@@ -242,7 +243,9 @@ public final class Realm implements RealmPeers {
                     Identity identity = member.session().identity();
                     if (identity.authprovider().equals(Identity.REALM_USER)
                             && changed.contains(identity.authid())) {
-                        member.session().loop().execute(() -> onUserChanged(member));
+                        member.session()
+                                .loop()
+                                .execute(() -> member.revokeLater(() -> onUserChanged(member)));
                     }
                 };
         Runnable repeatIfNeeded =
@@ -252,11 +255,9 @@ public final class Realm implements RealmPeers {
                         scanForChangedUsers(scanner);
                     }
                 };
-        scanner.incrementalTasks()
-                .addRevocation(
-                        uri(),
-                        IncrementalTaskQueue.forEach(
-                                sessions.values().iterator(), check, repeatIfNeeded));
+        IncrementalTaskQueue tasks = scanner.incrementalTasks();
+        tasks.addRevocation(
+                uri(), tasks.inBatches(sessions.values().iterator(), check, repeatIfNeeded));
     }
 
     private static void onUserChanged(RealmSession member) {

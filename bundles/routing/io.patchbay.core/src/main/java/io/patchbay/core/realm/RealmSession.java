@@ -58,6 +58,8 @@ public final class RealmSession implements OutboundQueue.GapListener {
     /** Whether the request queue waits for other nodes to apply the session's routes. */
     private boolean awaitsRoutes;
 
+    private boolean isReauthorizationQueued;
+
     /** Created by the first progressive call. */
     private @Nullable ProgressiveCallTracker progressiveCalls;
 
@@ -132,6 +134,35 @@ public final class RealmSession implements OutboundQueue.GapListener {
     /** Revokes the subscriptions and registrations that the session's grants no longer allow. */
     public void reauthorize() {
         ReauthorizationTask.start(this, null);
+    }
+
+    /** Like {@link #reauthorize}, in the realm's turn. Changes until then share one check. */
+    void reauthorizeLater() {
+        if (!isReauthorizationQueued) {
+            isReauthorizationQueued = true;
+            revokeLater(
+                    () -> {
+                        isReauthorizationQueued = false;
+                        reauthorize();
+                    });
+        }
+    }
+
+    /**
+     * Runs a check of the session's access in the realm's turn. Resolving its groups can take
+     * milliseconds, and one change affects any number of sessions.
+     */
+    void revokeLater(Runnable check) {
+        session.loopState()
+                .incrementalTasks()
+                .addRevocation(
+                        session.realm(),
+                        () -> {
+                            if (session.isOpen()) {
+                                check.run();
+                            }
+                            return false;
+                        });
     }
 
     /** Revokes a subscription and returns whether the session had it. */

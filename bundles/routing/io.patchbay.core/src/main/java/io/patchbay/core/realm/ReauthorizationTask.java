@@ -50,8 +50,7 @@ final class ReauthorizationTask {
     }
 
     /**
-     * Reauthorizes a session on its event loop. A typical session is checked at once, so that a
-     * change of the realm does not queue a task for each.
+     * Reauthorizes a session on its event loop. A typical session is checked at once.
      *
      * @param added a new authorizer to ask instead of the grants, or {@code null}
      */

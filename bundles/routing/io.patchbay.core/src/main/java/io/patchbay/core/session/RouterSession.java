@@ -14,7 +14,6 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.SessionCounters;
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.log.LogFields;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
@@ -466,10 +465,7 @@ public final class RouterSession implements Session, FlowControlled {
         }
         loopState
                 .incrementalTasks()
-                .add(
-                        realm(),
-                        IncrementalTaskQueue.forEach(
-                                entries.removeAll(), cleanup, memory.account().retain()));
+                .forEach(realm(), entries.removeAll(), cleanup, memory.account().retain());
     }
 
     /** Runs a close listener, catching exceptions so that the remaining listeners still run. */

@@ -2,6 +2,7 @@ package io.patchbay.core.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
 import io.patchbay.core.RouterKit;
 import io.patchbay.testkit.TestClient;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -54,6 +56,28 @@ class RealmFairnessTest {
 
         assertThat(stepsUntil(() -> kit.realm().broker().subscriptionCount() == 0))
                 .isLessThan(REPLAYS / 10);
+    }
+
+    @Test
+    void revocationDoesNotWaitForAllSessionsOfAnotherRealm() {
+        for (int i = 0; i < 100; i++) {
+            TestClient session = kit.connect();
+            session.join("busy");
+            session.subscribe("news");
+        }
+        quiet.subscribe("news");
+        var checked = new ArrayList<Uri>();
+        Authorizer authorizer =
+                (session, action, uri, match) -> {
+                    checked.add(session.realm());
+                    return Decision.DENY;
+                };
+
+        kit.realms().find(Uri.of("busy")).orElseThrow().reauthorize(authorizer);
+        kit.realm().reauthorize(authorizer);
+        kit.settle();
+
+        assertThat(checked.indexOf(kit.realm().uri())).isBetween(0, 10);
     }
 
     @Test

@@ -16,8 +16,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketException;
+import java.time.Duration;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Tests back-pressure and timeouts with slow or unresponsive peers. */
 @Timeout(120)
@@ -72,6 +75,41 @@ class BackPressureTest {
             client.readBytes(length);
             await().until(() -> input.used() == 0);
         }
+    }
+
+    @Test
+    void interruptsSlowMessagesOfOneReadAndDeliversThemAfterClose() throws Exception {
+        int count = 50;
+        var order = new CopyOnWriteArrayList<Integer>();
+        router.onMessage(
+                (peer, message) -> {
+                    if (order.isEmpty()) {
+                        peer.connection().loop().schedule(() -> order.add(-1), Duration.ZERO);
+                    }
+                    order.add((int) message[0]);
+                    long start = System.nanoTime();
+                    while (System.nanoTime() - start < 2_000_000) {
+                        Thread.onSpinWait();
+                    }
+                });
+        var frames = new ByteArrayOutputStream();
+        for (int i = 0; i < count; i++) {
+            frames.write(RawClient.frame(1, new byte[] {(byte) i}));
+        }
+        RecordingConnectionHandler peer;
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            peer = router.nextHandler();
+            peer.onLoop(
+                    connection -> {
+                        connection.chargeTo(Uri.of("com.example.slow"), 1);
+                        return true;
+                    });
+            client.write(frames.toByteArray());
+        }
+        peer.awaitClosed();
+
+        assertThat(order.indexOf(-1)).as("the timer").isBetween(1, count / 2);
+        assertThat(order).filteredOn(it -> it >= 0).hasSize(count).isSorted();
     }
 
     @Test
