@@ -12,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -89,7 +91,9 @@ final class SoakResources {
                 values.put(Resource.DIRECT, find("Other \\(reserved=(\\d+)", nativeMemory) / MIB);
                 values.put(Resource.METASPACE, MemoryUsage.from(metaspace).getUsed() / MIB);
                 values.put(Resource.THREADS, threads.doubleValue());
-                values.put(Resource.DESCRIPTORS, descriptors.doubleValue());
+                values.put(
+                        Resource.DESCRIPTORS,
+                        descriptors.doubleValue() - countOpenCopies(nodes.get(node)));
             }
             values.put(Resource.DISK, size(nodes.get(node).base().resolve("data").toFile()) / MIB);
             samples.add(new Sample(node, minute, values));
@@ -102,6 +106,25 @@ final class SoakResources {
                     String.format(Locale.ROOT, "n%d,%.2f,%s\n", node + 1, minute, cells),
                     APPEND);
         }
+    }
+
+    /**
+     * Returns how many files of queue copies a node has open, or 0 on a system without {@code
+     * /proc}. Hundreds of them move to another node with each bundle change. A file counts once,
+     * and only while it exists, so that leaked descriptors remain visible.
+     */
+    private static long countOpenCopies(RouterProcess node) throws IOException {
+        Path copies = node.base().toRealPath().resolve("data/bridge/_replicas");
+        var open = new HashSet<Path>();
+        File[] descriptors = new File("/proc/" + node.handle().pid() + "/fd").listFiles();
+        for (File descriptor : Objects.requireNonNullElse(descriptors, new File[0])) {
+            try {
+                open.add(descriptor.toPath().toRealPath());
+            } catch (IOException e) {
+                // It is a socket, or was closed or deleted.
+            }
+        }
+        return open.stream().filter(file -> file.startsWith(copies)).count();
     }
 
     private static JMXConnector connect(RouterProcess node) throws Exception {

@@ -90,7 +90,10 @@ final class SoakWorkload {
                 {"type": "wamp_call", "procedure": "soak.echo.n3", "args": [0]}}}}}}}
             """;
 
-    /** Each tenant has a mapping in each direction, which together return its events as calls. */
+    /**
+     * Each tenant has a mapping in each direction, which together return its events as calls. They
+     * use different links, because the router drops what it has sent on the same link as a loop.
+     */
     private static final int TENANTS = 50;
 
     private static final String TENANT_OUTBOUND =
@@ -101,7 +104,7 @@ final class SoakWorkload {
             """;
     private static final String TENANT_INBOUND =
             """
-            {"name": "tenant-%1$d-in", "bridge": "mqtt", "from": {"topics": "tenant-%1$d"},
+            {"name": "tenant-%1$d-in", "bridge": "return", "from": {"topics": "tenant-%1$d"},
              "action": {"type": "wamp_call", "realm": "com.example.soak", "procedure": "soak.echo.tenants"}}
             """;
 
@@ -173,15 +176,12 @@ final class SoakWorkload {
         create(
                 "/bridge_links",
                 Map.of("name", "kafka", "connector", "kafka", "endpoints", kafka.plainEndpoint()));
-        create(
-                "/bridge_links",
-                Map.of(
-                        "name",
-                        "mqtt",
-                        "connector",
-                        "mqtt",
-                        "endpoint",
-                        "127.0.0.1:" + mqtt.port()));
+        String endpoint = "127.0.0.1:" + mqtt.port();
+        for (String link : List.of("mqtt", "return")) {
+            create(
+                    "/bridge_links",
+                    Map.of("name", link, "connector", "mqtt", "endpoint", endpoint));
+        }
         for (int tenant = 0; tenant < TENANTS; tenant++) {
             create("/bridges", json(TENANT_OUTBOUND.formatted(tenant)));
             create("/bridges", json(TENANT_INBOUND.formatted(tenant)));
