@@ -302,6 +302,10 @@ public final class RealmReader {
                 || lookup.contains(RecordId.group(realm, name));
     }
 
+    private static int countMemberships(Map<String, GroupRecord> groups) {
+        return groups.values().stream().mapToInt(group -> group.groups().size()).sum();
+    }
+
     /** Checks the number and the parents of the parsed groups of a realm. */
     private void checkGroupGraph(Uri realm, List<ConfigReader> items) {
         if (items.isEmpty()) {
@@ -316,6 +320,14 @@ public final class RealmReader {
                             "exceeds the limit of "
                                     + RecordLimits.MAX_GROUPS_PER_REALM
                                     + " groups per realm");
+        }
+        int maxMemberships = RecordLimits.MAX_NESTED_MEMBERSHIPS_PER_REALM;
+        if (countMemberships(all) > Math.max(maxMemberships, countMemberships(stored))) {
+            throw items.getLast()
+                    .error(
+                            "exceeds the limit of "
+                                    + maxMemberships
+                                    + " memberships of groups in other groups per realm");
         }
         Uri prototype = get(realms, realm).prototypeUri();
         if (prototype != null) {

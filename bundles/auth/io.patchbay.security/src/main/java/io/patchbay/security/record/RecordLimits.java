@@ -20,6 +20,10 @@ public final class RecordLimits {
     static final long MAX_DECODED_BYTES = 4 << 20;
 
     public static final int MAX_GROUPS_PER_REALM = 2_000;
+
+    /** The memberships of all groups in other groups, which one login may have to follow. */
+    public static final int MAX_NESTED_MEMBERSHIPS_PER_REALM = 10_000;
+
     static final int MAX_MEMBERSHIPS = 256;
 
     private static final ValueLimits META = new ValueLimits(1_000, 16 * 1024, 16);

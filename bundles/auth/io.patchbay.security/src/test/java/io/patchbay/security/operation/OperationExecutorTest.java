@@ -228,6 +228,25 @@ class OperationExecutorTest {
     }
 
     @Test
+    void limitsMembershipsOfAllGroupsOfRealm() {
+        List<String> parents = IntStream.range(0, 100).mapToObj(i -> "parent" + i).toList();
+        var declared = new ArrayList<Object>();
+        for (String parent : parents) {
+            declared.add(Map.of("name", parent));
+            declared.add(Map.of("name", "child_of_" + parent, "groups", parents));
+        }
+        Uri nested = Uri.of("nested");
+        join(realms.create(Map.of("uri", "nested", "groups", declared)));
+
+        assertRejected(
+                () -> join(groups.addGroups(nested, "parent0", List.of("parent1"))),
+                "invalid_data",
+                "10000 memberships");
+        join(groups.removeGroups(nested, "child_of_parent0", List.of("parent0")));
+        join(groups.addGroups(nested, "parent0", List.of("parent1")));
+    }
+
+    @Test
     void lowersHistoryLimitOnlyIfForced() {
         for (String limit : List.of("events_max", "bytes_max", "age_max_s")) {
             join(realms.update(REALM, historyRule(limit, 20_000)));
