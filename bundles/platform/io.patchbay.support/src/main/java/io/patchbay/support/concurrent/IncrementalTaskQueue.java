@@ -33,7 +33,7 @@ public final class IncrementalTaskQueue {
     public static final int BATCH_SIZE = 500;
 
     /** The time after which the queue lets the event loop poll for I/O. */
-    private static final long TIME_SLICE_NANOS = Duration.ofMillis(5).toNanos();
+    public static final long TIME_SLICE_NANOS = Duration.ofMillis(5).toNanos();
 
     private final EventLoopExecutor loop;
     private final ObjLongConsumer<Uri> timeListener;

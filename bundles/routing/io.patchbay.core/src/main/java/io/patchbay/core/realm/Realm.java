@@ -186,7 +186,7 @@ public final class Realm implements RealmPeers {
         forEachSession(
                 member -> {
                     member.session().authorization().releaseOutdatedPermissions();
-                    member.reauthorizeLater();
+                    ReauthorizationTask.request(member, false);
                 });
         if (previous instanceof SuspendedSecurity suspended) {
             suspended.resumed().complete(null);
@@ -195,8 +195,7 @@ public final class Realm implements RealmPeers {
 
     /** Revokes the subscriptions and registrations that a new authorizer denies. */
     public void reauthorize(Authorizer added) {
-        forEachSession(
-                member -> member.revokeLater(() -> ReauthorizationTask.start(member, added)));
+        forEachSession(member -> ReauthorizationTask.request(member, added));
     }
 
     /** Queues the requests of untrusted sessions until the next {@link #update}. */
@@ -245,7 +244,7 @@ public final class Realm implements RealmPeers {
                             && changed.contains(identity.authid())) {
                         member.session()
                                 .loop()
-                                .execute(() -> member.revokeLater(() -> onUserChanged(member)));
+                                .execute(() -> ReauthorizationTask.request(member, true));
                     }
                 };
         Runnable repeatIfNeeded =
@@ -258,15 +257,6 @@ public final class Realm implements RealmPeers {
         IncrementalTaskQueue tasks = scanner.incrementalTasks();
         tasks.addRevocation(
                 uri(), tasks.inBatches(sessions.values().iterator(), check, repeatIfNeeded));
-    }
-
-    private static void onUserChanged(RealmSession member) {
-        RouterSession session = member.session();
-        if (session.permissions().isAccountReplaced()) {
-            session.shutDown(WampError.KILLED, Dict.of("message", "the user account was replaced"));
-        } else {
-            ReauthorizationTask.start(member, null);
-        }
     }
 
     /**

@@ -58,7 +58,8 @@ public final class RealmSession implements OutboundQueue.GapListener {
     /** Whether the request queue waits for other nodes to apply the session's routes. */
     private boolean awaitsRoutes;
 
-    private boolean isReauthorizationQueued;
+    /** The task that applies changes of the realm or the user, while it is queued. */
+    @Nullable ReauthorizationTask reauthorization;
 
     /** Created by the first progressive call. */
     private @Nullable ProgressiveCallTracker progressiveCalls;
@@ -133,36 +134,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
 
     /** Revokes the subscriptions and registrations that the session's grants no longer allow. */
     public void reauthorize() {
-        ReauthorizationTask.start(this, null);
-    }
-
-    /** Like {@link #reauthorize}, in the realm's turn. Changes until then share one check. */
-    void reauthorizeLater() {
-        if (!isReauthorizationQueued) {
-            isReauthorizationQueued = true;
-            revokeLater(
-                    () -> {
-                        isReauthorizationQueued = false;
-                        reauthorize();
-                    });
-        }
-    }
-
-    /**
-     * Runs a check of the session's access in the realm's turn. Resolving its groups can take
-     * milliseconds, and one change affects any number of sessions.
-     */
-    void revokeLater(Runnable check) {
-        session.loopState()
-                .incrementalTasks()
-                .addRevocation(
-                        session.realm(),
-                        () -> {
-                            if (session.isOpen()) {
-                                check.run();
-                            }
-                            return false;
-                        });
+        ReauthorizationTask.start(this);
     }
 
     /** Revokes a subscription and returns whether the session had it. */
@@ -280,7 +252,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
      * Called just before {@link #end} if the client leaves, because its routes no longer matter.
      */
     public void flush() {
-        while (awaitsRoutes && session.isOpen()) {
+        while ((awaitsRoutes || requestQueue.awaitsTurn()) && session.isOpen()) {
             requestQueue.drain();
         }
     }

@@ -13,6 +13,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.WampError;
 
@@ -21,6 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Iterator;
+import java.util.function.BooleanSupplier;
 
 /**
  * Incrementally revokes the subscriptions and registrations that a session's grants or realm no
@@ -37,38 +39,95 @@ final class ReauthorizationTask {
 
     private final RouterSession session;
     private final RealmSession member;
-    private final Iterator<Subscriber> subscriptions;
-    private final Iterator<Callee> registrations;
     private final @Nullable Authorizer added;
+    private Iterator<Subscriber> subscriptions;
+    private Iterator<Callee> registrations;
+
+    /** Whether a change has arrived that the entries which were already visited have missed. */
+    private boolean mustRepeat;
+
+    private boolean hasUserChanged;
 
     private ReauthorizationTask(RealmSession member, @Nullable Authorizer added) {
         this.added = added;
         this.member = member;
         this.session = member.session();
-        this.subscriptions = member.brokerSession().subscriptions().values().iterator();
-        this.registrations = member.dealerSession().registrations().values().iterator();
+        rewind();
+    }
+
+    private void rewind() {
+        subscriptions = member.brokerSession().subscriptions().values().iterator();
+        registrations = member.dealerSession().registrations().values().iterator();
+    }
+
+    /** Reauthorizes one session. A typical session is checked at once. */
+    static void start(RealmSession member) {
+        var task = new ReauthorizationTask(member, null);
+        if (task.hasMore() && task.step(PATTERN_WEIGHT)) {
+            request(member, false);
+        }
     }
 
     /**
-     * Reauthorizes a session on its event loop. A typical session is checked at once.
+     * Reauthorizes a session in its realm's turn, because one change affects any number of them. A
+     * session has one such task, however fast the changes arrive.
      *
-     * @param added a new authorizer to ask instead of the grants, or {@code null}
+     * @param hasUserChanged whether the session's account may have been replaced
      */
-    static void start(RealmSession member, @Nullable Authorizer added) {
-        RouterSession session = member.session();
-        if (!session.isTrusted()) {
-            var task = new ReauthorizationTask(member, added);
-            if (task.hasMore() && task.step(PATTERN_WEIGHT)) {
-                session.loopState()
-                        .incrementalTasks()
-                        .addRevocation(
-                                session.realm(), () -> task.step(IncrementalTaskQueue.BATCH_SIZE));
+    static void request(RealmSession member, boolean hasUserChanged) {
+        ReauthorizationTask task = member.reauthorization;
+        if (task != null) {
+            task.mustRepeat = true;
+        } else {
+            task = new ReauthorizationTask(member, null);
+            if (!hasUserChanged && !task.hasMore()) {
+                return;
+            }
+            member.reauthorization = task;
+            task.enqueue(task::applyChanges);
+        }
+        task.hasUserChanged |= hasUserChanged;
+    }
+
+    /** Asks a new authorizer instead of the grants, in the realm's turn. */
+    static void request(RealmSession member, Authorizer added) {
+        var task = new ReauthorizationTask(member, added);
+        if (task.hasMore()) {
+            task.enqueue(() -> task.hasMore() && task.step(IncrementalTaskQueue.BATCH_SIZE));
+        }
+    }
+
+    private void enqueue(BooleanSupplier step) {
+        session.loopState().incrementalTasks().addRevocation(session.realm(), step);
+    }
+
+    private boolean applyChanges() {
+        boolean continues = false;
+        try {
+            if (hasUserChanged && session.isOpen() && session.permissions().isAccountReplaced()) {
+                session.shutDown(
+                        WampError.KILLED, Dict.of("message", "the user account was replaced"));
+                return false;
+            }
+            hasUserChanged = false;
+            continues = hasMore() && step(IncrementalTaskQueue.BATCH_SIZE);
+            if (!continues && mustRepeat) {
+                mustRepeat = false;
+                rewind();
+                continues = true;
+            }
+            return continues;
+        } finally {
+            if (!continues) {
+                member.reauthorization = null;
             }
         }
     }
 
     private boolean hasMore() {
-        return session.isOpen() && (subscriptions.hasNext() || registrations.hasNext());
+        return session.isOpen()
+                && !session.isTrusted()
+                && (subscriptions.hasNext() || registrations.hasNext());
     }
 
     private boolean step(int maxWork) {

@@ -2,6 +2,7 @@ package io.patchbay.core.realm;
 
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Message;
 
 import java.util.ArrayDeque;
@@ -33,6 +34,7 @@ final class RequestQueue {
     private long bytes;
 
     private boolean isWaiting;
+    private boolean awaitsTurn;
     private boolean isPaused;
 
     RequestQueue(RouterSession session) {
@@ -89,10 +91,16 @@ final class RequestQueue {
         };
     }
 
-    /** Ends the wait, and runs the tasks until one of them waits again. */
+    /** Ends the wait, and runs the tasks until one of them waits again or the turn is over. */
     void drain() {
         isWaiting = false;
+        awaitsTurn = false;
+        long start = session.loop().nanoTime();
         while (!isWaiting && session.isOpen() && !tasks.isEmpty()) {
+            if (session.loop().nanoTime() - start > IncrementalTaskQueue.TIME_SLICE_NANOS) {
+                awaitTurn();
+                return;
+            }
             try {
                 tasks.removeFirst().run();
             } catch (RuntimeException e) {
@@ -110,6 +118,26 @@ final class RequestQueue {
                 output.resume();
             }
         }
+    }
+
+    private void awaitTurn() {
+        isWaiting = true;
+        awaitsTurn = true;
+        session.loopState()
+                .incrementalTasks()
+                .add(
+                        session.realm(),
+                        () -> {
+                            if (awaitsTurn) {
+                                drain();
+                            }
+                            return false;
+                        });
+    }
+
+    /** Returns whether the tasks wait only for the next turn of the session's realm. */
+    boolean awaitsTurn() {
+        return awaitsTurn;
     }
 
     /** Discards the tasks of a session that has ended, without waiting for the authorizer. */

@@ -81,6 +81,29 @@ class RealmFairnessTest {
     }
 
     @Test
+    void queuesOneTaskForAnyNumberOfChanges() {
+        quiet.subscribe("news");
+        RealmSession member = kit.realm().realmSession(quiet.session());
+        kit.loop(0)
+                .execute(
+                        () -> {
+                            for (int i = 0; i < 1_000; i++) {
+                                ReauthorizationTask.request(member, true);
+                            }
+                        });
+        kit.loop(0).step();
+
+        assertThat(
+                        stepsUntil(
+                                () ->
+                                        !member.session()
+                                                .loopState()
+                                                .incrementalTasks()
+                                                .hasTasks(kit.realm().uri())))
+                .isBetween(1, 10);
+    }
+
+    @Test
     void replayDoesNotWaitForReplaysOfAnotherRealm() {
         quiet.publish("news.today", RETAIN.with("exclude_me", false), Payload.of(1L));
         queueReplays();
