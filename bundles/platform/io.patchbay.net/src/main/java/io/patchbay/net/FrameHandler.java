@@ -131,7 +131,6 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             if (heartbeat != null) {
                 heartbeat.onDataReceived();
             }
-            connection.beginTurn();
             read(in);
             chargeInput();
         } finally {
@@ -226,6 +225,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         if (length > LargeMessageLimiter.SMALL_MESSAGE_BYTES && !isProcessingLarge) {
             processLarge(data, offset, length, length, this::deliverMessage);
         } else if (connection.handler() != null) {
+            connection.beginTurn();
             connection.handler().receive(data, offset, length);
             connection.onMessageProcessed();
         }
@@ -285,6 +285,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         } catch (RuntimeException e) {
             connection.onTaskFailure(e);
         } finally {
+            connection.endTurn();
             connection.loop().largeMessages().release(size);
         }
     }

@@ -779,7 +779,6 @@ public abstract class NettyConnection implements SharingConnection {
 
     private void resume() {
         resumeScheduled = false;
-        beginTurn();
         try {
             if (reading && (closing || drainBacklog()) && reading) {
                 if (deferredDisconnect == null) {

@@ -117,8 +117,11 @@ public final class NettyLoop implements EventLoopExecutor {
         dirty.add(connection);
     }
 
-    /** Returns the queue in which connections wait to flush, or to continue their input. */
-    IncrementalTaskQueue longTasks() {
+    /**
+     * Returns the queue in which connections wait to flush, or to continue their input. Must be
+     * used on the event loop.
+     */
+    public IncrementalTaskQueue longTasks() {
         return longTasks;
     }
 

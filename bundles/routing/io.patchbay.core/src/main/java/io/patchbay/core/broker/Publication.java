@@ -107,6 +107,7 @@ final class Publication implements Consumer<Subscription>, HeapSized {
         var message = new Event(subscription.id(), id, details(subscription.match()), eventPayload);
         String shardKey = resourceKey == null ? null : subscription.shardOf(resourceKey);
         var event = new EncodedEvent(message, shardKey);
+        int receivers = Math.max(1, subscription.subscriberCount() / targets.length);
         for (PerLoopSubscribers target : targets) {
             FanOutQueue queue = target.loopState.fanOuts();
             boolean isBatched = isLarge && queue.accepts(this);
@@ -115,8 +116,8 @@ final class Publication implements Consumer<Subscription>, HeapSized {
                             ? queue.submit(
                                     new QueuedFanOut(subscription, target, event, this),
                                     publisher,
-                                    task -> handOff(target, task))
-                            : handOff(target, () -> target.deliver(event, this));
+                                    task -> handOff(target, 1, task))
+                            : handOff(target, receivers, () -> target.deliver(event, this));
             if (!isAccepted) {
                 target.onEventRefused();
                 publisher.onEventLost();
@@ -125,10 +126,12 @@ final class Publication implements Consumer<Subscription>, HeapSized {
         }
     }
 
-    private boolean handOff(PerLoopSubscribers target, Runnable delivery) {
-        return isQueued
-                ? target.loopState.tryEnqueue(publisher, this, delivery)
-                : target.loopState.tryRun(publisher, this, delivery);
+    private boolean handOff(PerLoopSubscribers target, int receivers, Runnable delivery) {
+        if (!isQueued && target.loopState == publisher.loopState()) {
+            delivery.run();
+            return true;
+        }
+        return target.loopState.tryEnqueue(publisher, this, receivers, delivery);
     }
 
     @Override

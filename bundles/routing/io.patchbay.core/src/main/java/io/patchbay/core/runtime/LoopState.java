@@ -17,6 +17,9 @@ import java.util.function.ObjLongConsumer;
 public final class LoopState {
     private static final long MAX_BACKLOG_BYTES = 16L << 20;
 
+    /** The bytes of backlog that take about as long to process as one further delivery. */
+    private static final long RECEIVER_WEIGHT = 64;
+
     private final EventLoopExecutor loop;
     private final CodecCache codecs = new CodecCache();
     private final MessageCounts counts = new MessageCounts();
@@ -93,19 +96,31 @@ public final class LoopState {
         if (sender.loopState() == this) {
             task.run();
         } else {
-            enqueue(sender, data, task, false);
+            enqueue(sender, data, 0, task, false);
         }
     }
 
     /** Like {@link #tryRun}, but queues the task even if the sender uses this event loop. */
     public boolean tryEnqueue(FlowControlled sender, HeapSized data, Runnable task) {
-        return enqueue(sender, data, task, true);
+        return enqueue(sender, data, 0, task, true);
+    }
+
+    /**
+     * Like {@link #tryEnqueue}, for a task that sends a message to several sessions. Each counts
+     * towards the backlog, which thereby also limits how long the loop is busy with it.
+     */
+    public boolean tryEnqueue(FlowControlled sender, HeapSized data, int receivers, Runnable task) {
+        return enqueue(sender, data, receivers - 1, task, true);
     }
 
     private boolean enqueue(
-            FlowControlled sender, HeapSized data, Runnable task, boolean isRefusable) {
+            FlowControlled sender,
+            HeapSized data,
+            int moreReceivers,
+            Runnable task,
+            boolean isRefusable) {
         long dataBytes = data.heapSize();
-        long weight = dataBytes + HandOffMemory.TASK_BYTES;
+        long weight = dataBytes + HandOffMemory.TASK_BYTES + moreReceivers * RECEIVER_WEIGHT;
         if (backlog.addAndGet(weight) > maxBacklogBytes) {
             HandOffMemory memory = sender.handOffMemory();
             if (!memory.acquire(data, dataBytes, isRefusable)) {

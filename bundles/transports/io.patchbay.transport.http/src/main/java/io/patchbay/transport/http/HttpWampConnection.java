@@ -15,6 +15,7 @@ import io.patchbay.spi.transport.BatchReader;
 import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.spi.transport.Subprotocol;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
@@ -313,12 +314,31 @@ final class HttpWampConnection implements SharingConnection {
         }
     }
 
+    /** Continues in the realm's turn, because a tenant controls what each message costs. */
+    private void awaitTurn() {
+        if (!deliveryScheduled) {
+            deliveryScheduled = true;
+            loop.longTasks()
+                    .add(
+                            realm,
+                            () -> {
+                                deliver();
+                                return false;
+                            });
+        }
+    }
+
     private void deliver() {
         deliveryScheduled = false;
         int remainingBytes = MAX_BYTES_PER_ITERATION;
+        long start = loop.nanoTime();
         while (reading && closeReason == null && handler != null && !sendRequests.isEmpty()) {
             if (remainingBytes <= 0) {
                 deliverLater();
+                return;
+            }
+            if (loop.nanoTime() - start > IncrementalTaskQueue.TIME_SLICE_NANOS && trusted) {
+                awaitTurn();
                 return;
             }
             SendRequest next = sendRequests.getFirst();

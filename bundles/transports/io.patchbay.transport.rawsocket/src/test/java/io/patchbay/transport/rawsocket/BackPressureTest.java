@@ -84,6 +84,8 @@ class BackPressureTest {
         router.onMessage(
                 (peer, message) -> {
                     if (order.isEmpty()) {
+                        // As after a HELLO with further messages behind it.
+                        peer.connection().chargeTo(Uri.of("com.example.slow"), 1);
                         peer.connection().loop().schedule(() -> order.add(-1), Duration.ZERO);
                     }
                     order.add((int) message[0]);
@@ -99,11 +101,6 @@ class BackPressureTest {
         RecordingConnectionHandler peer;
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             peer = router.nextHandler();
-            peer.onLoop(
-                    connection -> {
-                        connection.chargeTo(Uri.of("com.example.slow"), 1);
-                        return true;
-                    });
             client.write(frames.toByteArray());
         }
         peer.awaitClosed();
