@@ -2,12 +2,14 @@ package io.patchbay.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.EventLogFixture;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.session.SessionMemory;
+import io.patchbay.security.record.RecordLimits;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.ExpensiveValue;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
@@ -37,6 +40,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -46,6 +51,9 @@ import java.util.stream.Stream;
  */
 class HeapAccountingIT {
     private static final int SENDERS = 16;
+
+    /** Fewer suffice, because each copy of the largest identity exceeds the slack. */
+    private static final int SENDERS_WITH_IDENTITY = 3;
 
     /** Covers the allowances of the senders, loaded classes, and buffers that have grown. */
     private static final long SLACK_BYTES = 256 << 10;
@@ -59,6 +67,7 @@ class HeapAccountingIT {
     private final List<TestClient> clients = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private List<ManualLoop> stalled = List.of();
+    private Dict senderHello = TestClient.ALL_ROLES;
 
     /** What a message waits for. */
     enum Wait {
@@ -115,7 +124,12 @@ class HeapAccountingIT {
                                 TestClient receiver = openReceiver(receiving, wait);
                                 measure(
                                         field.getName() + " with " + name,
-                                        () -> prepare(type, field, value, receiver, wait));
+                                        () ->
+                                                prepare(
+                                                        type,
+                                                        Map.of(field.getName(), value),
+                                                        receiver,
+                                                        wait));
                             });
         }
     }
@@ -147,11 +161,15 @@ class HeapAccountingIT {
     }
 
     private TestClient openReceiver(RouterKit node, Wait wait) {
+        return openReceiver(node, wait, Dict.EMPTY);
+    }
+
+    private TestClient openReceiver(RouterKit node, Wait wait, Dict options) {
         TestClient receiver = track(node.join(RECEIVER_LOOP));
         if (wait == Wait.AUTHORIZER) {
             receiver.register("authorize");
         } else {
-            Dict prefix = Dict.of("match", "prefix");
+            Dict prefix = options.with("match", "prefix");
             receiver.subscribe("app.", prefix);
             receiver.register(
                     "app.", wait == Wait.BUSY_CALLEE ? prefix.with("concurrency", 1L) : prefix);
@@ -192,8 +210,8 @@ class HeapAccountingIT {
 
     /** Brings a new client into the state for a message, and returns the task that sends it. */
     private Runnable prepare(
-            Class<?> type, RecordComponent field, Object value, TestClient receiver, Wait wait) {
-        TestClient sender = track(type == Message.Hello.class ? near.connect() : near.join());
+            Class<?> type, Map<String, Object> values, TestClient receiver, Wait wait) {
+        TestClient sender = track(type == Message.Hello.class ? near.connect() : joinSender(0));
         String uri = type == Message.Hello.class ? RouterKit.REALM : "app." + sender.session();
         if (wait == Wait.AUTHORIZER && type != Message.Hello.class) {
             if (!Message.Request.class.isAssignableFrom(type)) {
@@ -208,13 +226,19 @@ class HeapAccountingIT {
         }
         Dict required = Dict.EMPTY;
         if (type == Message.Hello.class) {
-            required = TestClient.ALL_ROLES;
+            required = senderHello;
         } else if (type == Message.Yield.class) {
             required = Dict.of("progress", wait == Wait.EVENT_LOOP);
         } else if (wait == Wait.RESPONSE) {
             required = Dict.of("retain", true);
         }
-        return sending(sender, create(type, Map.of(field.getName(), value), uri, required));
+        return sending(sender, create(type, values, uri, required));
+    }
+
+    private TestClient joinSender(int loop) {
+        TestClient sender = near.connect(loop, RouterKit.MSGPACK);
+        sender.join(RouterKit.REALM, senderHello);
+        return sender;
     }
 
     private static Message create(
@@ -284,7 +308,7 @@ class HeapAccountingIT {
     }
 
     private Runnable prepareCall(String procedure, Dict options, Object argument, Object keyword) {
-        TestClient caller = track(near.join(RECEIVER_LOOP));
+        TestClient caller = track(joinSender(RECEIVER_LOOP));
         List<Object> args =
                 switch (procedure) {
                     case "wamp.history.read", "wamp.session.add_testament" ->
@@ -296,6 +320,94 @@ class HeapAccountingIT {
                 };
         var payload = Payload.of(args, Map.of("unknown", keyword));
         return sending(caller, new Message.Call(1, options, Uri.of(procedure), payload));
+    }
+
+    @ParameterizedTest
+    @MethodSource("messageTypes")
+    void chargesTheIdentityThatAMessageRetains(Class<?> type, Wait wait) {
+        useLargestIdentity();
+        TestClient receiver =
+                openReceiver(arrange(wait), wait, Dict.of("_disclose_session_info", true));
+        Map<String, Object> values = Map.of("options", Dict.of("disclose_me", true));
+        measureIdentity("the identity", () -> prepare(type, values, receiver, wait));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void chargesTheIdentityThatAMetaCallRetains(boolean isPeerSlow, @TempDir Path directory) {
+        useLargestIdentity();
+        near.link(far);
+        if (isPeerSlow) {
+            stall(far, 0, 1, 2);
+        }
+        try (var logs = new EventLogFixture(near, directory)) {
+            logs.configure("'history': [{'uri': 'app.log'}]");
+            for (String procedure : metaProcedures().toList()) {
+                long grown =
+                        measureIdentity(
+                                procedure, () -> prepareCall(procedure, Dict.EMPTY, List.of(), 0L));
+                if (procedure.equals("wamp.session.add_testament") && !isPeerSlow) {
+                    // Calls that are dropped or refused would pass every other check.
+                    assertThat(grown).as("the replicas").isGreaterThan(SLACK_BYTES);
+                }
+            }
+        }
+    }
+
+    /**
+     * Measures the copies of the senders' identities, and then what remains of the identities after
+     * the senders have left. Returns the growth of the heap while they are connected.
+     */
+    private long measureIdentity(String name, Supplier<Runnable> sender) {
+        int receivers = clients.size();
+        long heapBeforeLogin = liveHeap();
+        long chargedBeforeLogin = charged();
+        var sends = new ArrayList<>(Stream.generate(sender).limit(SENDERS_WITH_IDENTITY).toList());
+        near.settle();
+        // The charge of the logins must not count, because it could hide an uncharged copy.
+        long heapBefore = liveHeap();
+        long chargedBefore = charged();
+
+        sends.forEach(Runnable::run);
+        runUntilStalled();
+        if (stalled.isEmpty()) {
+            // Returns the charge of the drained channels, for the same reason.
+            near.advance(Duration.ofMillis(300));
+        }
+        long grown = check(name, heapBefore, chargedBefore);
+
+        sends.clear();
+        while (clients.size() > receivers) {
+            clients.getLast().connection().disconnect();
+            near.untrack(clients.removeLast());
+        }
+        runUntilStalled();
+        check(name + ", after the senders have left", heapBeforeLogin, chargedBeforeLogin);
+        disconnectAll();
+        return grown;
+    }
+
+    private void useLargestIdentity() {
+        near.addAuthMethod(
+                "ticket",
+                new ScriptedAuth(
+                        HeapAccountingIT::acceptLargestIdentity,
+                        signature -> acceptLargestIdentity()));
+        senderHello = TestClient.ALL_ROLES.with("authmethods", List.of("ticket"));
+        // The first such login grows the buffers of its event loop.
+        joinSender(0).disconnect();
+        joinSender(RECEIVER_LOOP).disconnect();
+    }
+
+    /** Creates a new identity each time, because a shared one would never leave the heap. */
+    private static CompletionStage<AuthOutcome> acceptLargestIdentity() {
+        var meta = new LinkedHashMap<String, Object>();
+        for (int i = 0; i < 1000; i++) {
+            meta.put("k" + i, "€" + "x".repeat(125));
+        }
+        assertThat(RecordLimits.SESSION_META.allows(meta)).isTrue();
+        var identity = new Identity("ann", "user", "test", "test", Dict.of("meta", meta));
+        return CompletableFuture.completedStage(new AuthOutcome.Accepted(identity));
     }
 
     @Test

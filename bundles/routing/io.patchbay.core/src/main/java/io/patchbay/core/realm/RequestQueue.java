@@ -54,7 +54,13 @@ final class RequestQueue {
         Message detached = message.detach();
         isWaiting = true;
         tasks.addFirst(charged(detached.heapSize(), () -> handler.accept(detached)));
-        stage.whenComplete((result, failure) -> session.loop().execute(this::drain));
+        // The stage keeps the session and its identity reachable, even if the session ends.
+        Runnable release = session.memory().account().retain();
+        stage.whenComplete(
+                (result, failure) -> {
+                    release.run();
+                    session.loop().execute(this::drain);
+                });
     }
 
     /** Appends a message, which the handler gets in detached form. */

@@ -24,6 +24,7 @@ import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,7 @@ public final class RouterSession implements Session, FlowControlled {
     private volatile boolean leaveEventsSuppressed;
     private SessionQuota quota = SessionQuota.EXEMPT;
     private int pauses;
+    private @Nullable Runnable releasePausedMemory;
     private List<Runnable> closeListeners = List.of();
     private volatile boolean open = true;
 
@@ -357,7 +359,10 @@ public final class RouterSession implements Session, FlowControlled {
     @Override
     public void pause() {
         if (loopState.loop().inLoop()) {
-            pauses++;
+            if (pauses++ == 0) {
+                // Whoever resumes the session keeps it and its identity reachable, even if it ends.
+                releasePausedMemory = memory.account().retain();
+            }
             output.pause();
         } else {
             loopState.loop().execute(this::pause);
@@ -366,7 +371,10 @@ public final class RouterSession implements Session, FlowControlled {
 
     @Override
     public void resume() {
-        pauses--;
+        if (--pauses == 0 && releasePausedMemory != null) {
+            releasePausedMemory.run();
+            releasePausedMemory = null;
+        }
         output.resume();
     }
 
