@@ -29,6 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.security.InvalidKeyException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -302,8 +303,49 @@ public final class RealmReader {
                 || lookup.contains(RecordId.group(realm, name));
     }
 
-    private static int countMemberships(Map<String, GroupRecord> groups) {
-        return groups.values().stream().mapToInt(group -> group.groups().size()).sum();
+    /** Omits the other groups, which are costly to decode and cannot close a new cycle. */
+    private Map<String, GroupRecord> parsedGroupsWithAncestors(Uri realm) {
+        Uri prototype = get(realms, realm).prototypeUri();
+        var found = new HashMap<String, GroupRecord>();
+        var seen = new HashSet<>(get(groups, realm).keySet());
+        var pending = new ArrayDeque<>(seen);
+        while (!pending.isEmpty()) {
+            String name = pending.pop();
+            GroupRecord group = ownGroup(realm, name).orElse(null);
+            if (group == null && prototype != null) {
+                group = ownGroup(prototype, name).orElse(null);
+            }
+            if (group != null) {
+                found.put(name, group);
+                group.groups().stream().filter(seen::add).forEach(pending::push);
+            }
+        }
+        return found;
+    }
+
+    private Optional<GroupRecord> ownGroup(Uri realm, String name) {
+        return Optional.ofNullable(groups.getOrDefault(realm, Map.of()).get(name))
+                .or(() -> storedGroup(realm, name));
+    }
+
+    /** Decodes all groups, but only for a change that adds memberships. */
+    private void checkMembershipCount(Uri realm, ConfigReader item) {
+        int added = 0;
+        for (GroupRecord group : get(groups, realm).values()) {
+            added += group.groups().size();
+            added -= storedGroup(realm, group.name()).map(old -> old.groups().size()).orElse(0);
+        }
+        if (added <= 0) {
+            return;
+        }
+        int stored =
+                lookup.groups(realm).values().stream().mapToInt(it -> it.groups().size()).sum();
+        if (stored + added > RecordLimits.MAX_NESTED_MEMBERSHIPS_PER_REALM) {
+            throw item.error(
+                    "exceeds the limit of "
+                            + RecordLimits.MAX_NESTED_MEMBERSHIPS_PER_REALM
+                            + " memberships of groups in other groups per realm");
+        }
     }
 
     /** Checks the number and the parents of the parsed groups of a realm. */
@@ -311,38 +353,27 @@ public final class RealmReader {
         if (items.isEmpty()) {
             return;
         }
-        Map<String, GroupRecord> stored = lookup.groups(realm);
-        var all = new HashMap<>(stored);
-        all.putAll(get(groups, realm));
-        if (all.size() > Math.max(RecordLimits.MAX_GROUPS_PER_REALM, stored.size())) {
+        var names = new HashSet<String>();
+        lookup.ids(RecordId.GROUPS, RecordId.prefix(realm)).forEach(id -> names.add(id.name()));
+        int maxGroups = Math.max(RecordLimits.MAX_GROUPS_PER_REALM, names.size());
+        names.addAll(get(groups, realm).keySet());
+        if (names.size() > maxGroups) {
             throw items.getLast()
                     .error(
                             "exceeds the limit of "
                                     + RecordLimits.MAX_GROUPS_PER_REALM
                                     + " groups per realm");
         }
-        int maxMemberships = RecordLimits.MAX_NESTED_MEMBERSHIPS_PER_REALM;
-        if (countMemberships(all) > Math.max(maxMemberships, countMemberships(stored))) {
-            throw items.getLast()
-                    .error(
-                            "exceeds the limit of "
-                                    + maxMemberships
-                                    + " memberships of groups in other groups per realm");
-        }
-        Uri prototype = get(realms, realm).prototypeUri();
-        if (prototype != null) {
-            groups.getOrDefault(prototype, Map.of()).forEach(all::putIfAbsent);
-            lookup.groups(prototype).forEach(all::putIfAbsent);
-        }
+        checkMembershipCount(realm, items.getLast());
+        Map<String, GroupRecord> all = parsedGroupsWithAncestors(realm);
         BiPredicate<String, String> isInCycle = new GroupMembershipGraph(all).cycles();
         for (ConfigReader item : items) {
             checkGroups(item.get("groups"), all::containsKey);
             GroupRecord group = GroupRecord.read(item);
             // Only new parents count, because a merge can leave a group in a cycle.
             var parents = new HashSet<>(group.groups());
-            stored.getOrDefault(group.name(), new GroupRecord("", List.of(), Map.of()))
-                    .groups()
-                    .forEach(parents::remove);
+            storedGroup(realm, group.name())
+                    .ifPresent(stored -> stored.groups().forEach(parents::remove));
             if (parents.stream().anyMatch(parent -> isInCycle.test(group.name(), parent))) {
                 throw item.invalid(
                         "groups", "groups that do not form a cycle with \"" + group.name() + "\"");

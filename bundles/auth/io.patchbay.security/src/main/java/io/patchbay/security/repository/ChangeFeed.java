@@ -1,6 +1,8 @@
 package io.patchbay.security.repository;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.security.merge.Fact;
+import io.patchbay.security.merge.RecordEnvelope;
 import io.patchbay.security.merge.RecordFacts;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.repository.Incarnation.Reference;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -122,6 +125,15 @@ final class ChangeFeed {
                 .collect(Collectors.toSet());
     }
 
+    private static boolean isMemberOfAny(RecordId group, byte[] value, Set<String> parents) {
+        // Records are canonical JSON, so a group without parents need not be decoded.
+        return new String(value, StandardCharsets.ISO_8859_1).contains('"' + Fact.GROUPS + "\":[\"")
+                && RecordFacts.references(group, RecordEnvelope.decodeWithoutHistory(value))
+                        .stream()
+                        .filter(Fact::isMembership)
+                        .anyMatch(fact -> parents.contains(Objects.requireNonNull(fact.member())));
+    }
+
     /** The translation of one commit. */
     private final class Translation {
         private final CurrentRecords current = new CurrentRecords(stored);
@@ -175,7 +187,14 @@ final class ChangeFeed {
         }
 
         private void onGroupsChanged(Uri realm, Set<String> names) {
-            stored.scan(RecordId.GROUPS, RecordId.prefix(realm), this::report);
+            stored.scan(
+                    RecordId.GROUPS,
+                    RecordId.prefix(realm),
+                    (id, value) -> {
+                        if (isMemberOfAny(id, value, names)) {
+                            report(id, value);
+                        }
+                    });
             names.forEach(name -> reportChildren(RecordId.group(realm, name)));
         }
 

@@ -11,6 +11,7 @@ import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.repository.Incarnation.Reference;
 import io.patchbay.wamp.Uri;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,13 +55,35 @@ final class CurrentRecords implements RecordView {
                 (id, value) -> view(id, value).ifPresent(payload -> visitor.accept(id, payload)));
     }
 
+    /** Decodes no groups, because their references do not affect whether they are visible. */
+    @Override
+    public List<RecordId> ids(String map, String prefix) {
+        if (!map.equals(RecordId.GROUPS)) {
+            return RecordView.super.ids(map, prefix);
+        }
+        var ids = new ArrayList<RecordId>();
+        stored.scan(
+                map,
+                prefix,
+                (id, value) -> {
+                    if (isLive(id, RecordEnvelope.decodeWithoutHistory(value))) {
+                        ids.add(id);
+                    }
+                });
+        return ids;
+    }
+
+    private boolean isLive(RecordId id, RecordEnvelope record) {
+        return !record.isDeleted() && checkParents(id, record) == Reference.CURRENT;
+    }
+
     /** Returns what readers see of a stored value. */
     Optional<byte[]> view(RecordId id, byte[] value) {
         if (!id.isRealmScoped()) {
             return Optional.of(value);
         }
         RecordEnvelope record = RecordEnvelope.decodeWithoutHistory(value);
-        if (record.isDeleted() || checkParents(id, record) != Reference.CURRENT) {
+        if (!isLive(id, record)) {
             return Optional.empty();
         }
         if (id.map().equals(RecordId.ALIASES)) {

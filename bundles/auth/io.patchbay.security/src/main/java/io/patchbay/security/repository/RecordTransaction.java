@@ -350,6 +350,11 @@ public final class RecordTransaction implements RecordView {
         new CurrentRecords(stored).forEach(map, prefix, visitor);
     }
 
+    @Override
+    public List<RecordId> ids(String map, String prefix) {
+        return new CurrentRecords(stored).ids(map, prefix);
+    }
+
     /** Uncommitted stored values over repeatable reads. */
     private static final class Overlay implements StoredRecords {
         private final StoredRecords base;
