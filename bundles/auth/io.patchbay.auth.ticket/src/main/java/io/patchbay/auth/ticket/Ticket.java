@@ -5,6 +5,8 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.spi.token.TokenKey;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Objects;
  * @param authid the user
  * @param authmethod the authentication method of the requesting session
  * @param issuedBy the authid of the requesting session
+ * @param requestedIn the realm of the requesting session if this is an SSO ticket, or else null
  * @param issuedAt the issue time, in epoch seconds
  * @param expiresAt the expiry time, in epoch seconds
  * @param roles the roles of a federated user; empty for a user of the realm
@@ -27,6 +30,7 @@ public record Ticket(
         String authid,
         String authmethod,
         String issuedBy,
+        @Nullable Uri requestedIn,
         long issuedAt,
         long expiresAt,
         TicketScope scope,
@@ -36,6 +40,7 @@ public record Ticket(
     static final String FEDERATED_AUTHMETHOD = "oidcrp";
 
     private static final String ROLES = "roles";
+    private static final String REQUESTED_IN = "requested_in";
 
     static Ticket read(ConfigReader claims) {
         return new Ticket(
@@ -44,6 +49,7 @@ public record Ticket(
                 claims.get("authid").asString(),
                 claims.get("authmethod").asString(),
                 claims.get("issued_by").asString(),
+                claims.has(REQUESTED_IN) ? Uri.of(claims.get(REQUESTED_IN).asString()) : null,
                 claims.get("issued_at").asLong(),
                 claims.get("expires_at").asLong(),
                 TicketScope.read(claims.get("scope")),
@@ -62,6 +68,7 @@ public record Ticket(
                 authid,
                 authmethod,
                 issuedBy,
+                requestedIn,
                 issuedAt,
                 expiresAt,
                 scope,
@@ -77,6 +84,9 @@ public record Ticket(
         claims.put("authid", authid);
         claims.put("authmethod", authmethod);
         claims.put("issued_by", issuedBy);
+        if (requestedIn != null) {
+            claims.put(REQUESTED_IN, requestedIn.toString());
+        }
         claims.put("issued_at", issuedAt);
         claims.put("expires_at", expiresAt);
         claims.put("scope", scope.toJson());
@@ -87,14 +97,15 @@ public record Ticket(
         return claims;
     }
 
+    /** The key names the requesting realm, so that it is charged for the tombstone too. */
     TokenKey key() {
         return new TokenKey(
                 TokenKind.TICKET,
                 authrealm,
                 authid,
                 List.of(
-                        scope.realm() == null ? "sso" : "local",
                         Objects.requireNonNullElse(scope.clientId(), ""),
-                        Objects.requireNonNullElse(scope.deviceId(), "")));
+                        Objects.requireNonNullElse(scope.deviceId(), ""),
+                        Objects.toString(requestedIn, "")));
     }
 }

@@ -132,7 +132,8 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
     }
 
     /**
-     * Issues a ticket, replacing the user's ticket with the same scope.
+     * Issues a ticket, replacing the one that the user has requested in the realm with the same
+     * scope.
      *
      * @param user the identity of the issuing session
      * @param session its ID, or 0 if there is no open session
@@ -142,6 +143,7 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
             Uri realm, Identity user, long session, TicketScope scope, long lifetimeS) {
         Subject subject = realmUser(realm, user, session, null);
         return issue(
+                realm,
                 scope.realm() == null ? authentication(user).realm() : realm,
                 subject,
                 scope,
@@ -195,7 +197,8 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
                                 TokenBinding.FEDERATED_USER,
                                 Long.MAX_VALUE,
                                 browser);
-        return issue(realm, subject, new TicketScope(realm, null, device), login.lifetimeS());
+        return issue(
+                realm, realm, subject, new TicketScope(realm, null, device), login.lifetimeS());
     }
 
     /** Ends a federated login; see {@link FederatedLogins#logout}. */
@@ -232,13 +235,14 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
     }
 
     private CompletionStage<IssuedTicket> issue(
-            Uri authrealm, Subject subject, TicketScope scope, long lifetimeS) {
+            Uri realm, Uri authrealm, Subject subject, TicketScope scope, long lifetimeS) {
         return authority
                 .signer(authrealm)
-                .thenCompose(key -> issue(authrealm, key, subject, scope, lifetimeS));
+                .thenCompose(key -> issue(realm, authrealm, key, subject, scope, lifetimeS));
     }
 
     private CompletionStage<IssuedTicket> issue(
+            Uri realm,
             Uri authrealm,
             TokenAuthority.Signer key,
             Subject subject,
@@ -254,6 +258,7 @@ public record TicketIssuer(TokenAuthority authority, Supplier<TicketSettings> se
                         subject.authid(),
                         subject.authmethod(),
                         subject.authid(),
+                        scope.realm() == null ? realm : null,
                         now,
                         Math.min(expiresAt, subject.notAfter()),
                         scope,

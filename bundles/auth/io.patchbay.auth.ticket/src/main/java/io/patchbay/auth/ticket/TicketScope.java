@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The scope of a ticket. A user has at most one ticket per scope.
+ * The scope of a ticket. A user has at most one ticket per scope and requesting realm.
  *
  * @param realm the realm in which it is valid, or {@code null} for all realms that share the SSO
  *     user

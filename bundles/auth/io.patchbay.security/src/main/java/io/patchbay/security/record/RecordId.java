@@ -147,11 +147,17 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
         };
     }
 
-    /** Returns the realm to whose tickets this marker is limited, or empty for any other record. */
-    public Optional<String> revokedTicketRealm() {
+    /**
+     * Returns the realm in which this SSO ticket was requested, or to whose tickets this marker is
+     * limited; empty for any other record.
+     */
+    public Optional<String> requestingRealm() {
+        if (!map.equals(TICKETS) && !map.equals(REVOCATIONS)) {
+            return Optional.empty();
+        }
         String[] names = key.split(String.valueOf(SEPARATOR), -1);
-        return map.equals(REVOCATIONS) && names.length > 3 && names[1].equals(TICKETS)
-                ? Optional.of(names[names.length - 1]).filter(scope -> !scope.isEmpty())
+        return names.length > 3 && (map.equals(TICKETS) || names[1].equals(TICKETS))
+                ? Optional.of(names[names.length - 1]).filter(realm -> !realm.isEmpty())
                 : Optional.empty();
     }
 

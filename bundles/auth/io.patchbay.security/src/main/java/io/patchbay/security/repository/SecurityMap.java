@@ -1,7 +1,6 @@
 package io.patchbay.security.repository;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.merge.Fact;
 import io.patchbay.security.merge.RecordEnvelope;
 import io.patchbay.security.merge.RecordFacts;
@@ -13,7 +12,6 @@ import io.patchbay.security.record.UserRevision;
 import io.patchbay.spi.store.RecordCharge;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoredMap;
-import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Tells the store what the records of a security map cost, and which writes revoke access. */
@@ -80,23 +77,15 @@ record SecurityMap(String name) implements StoredMap {
 
     /** Charges a tenant for the users, tickets and revocations that it adds to its SSO realm. */
     @Override
-    public Optional<String> chargedRealm(String key, byte[] value) {
+    public Optional<String> chargedRealm(String key, byte @Nullable [] value) {
         var id = new RecordId(name, key);
-        return switch (name) {
-            case RecordId.USERS ->
-                    findRealm(id, value, UserRevision.CREATED_IN, RealmRecord::readUri);
-            case RecordId.TICKETS ->
-                    findRealm(
-                            id,
-                            value,
-                            "issuer",
-                            issuer -> RealmRecord.readUri(issuer.get("realm")));
-            default -> id.revokedTicketRealm();
-        };
+        return name.equals(RecordId.USERS) && value != null
+                ? createdIn(id, value)
+                : id.requestingRealm();
     }
 
-    private static Optional<String> findRealm(
-            RecordId id, byte[] value, String field, Function<ConfigReader, Uri> parser) {
+    private static Optional<String> createdIn(RecordId id, byte[] value) {
+        String field = UserRevision.CREATED_IN;
         byte[] payload = RecordEnvelope.payloadOf(value);
         // Most users lack the field, and need not be decoded.
         if (!new String(payload, StandardCharsets.ISO_8859_1).contains('"' + field + '"')) {
@@ -104,7 +93,7 @@ record SecurityMap(String name) implements StoredMap {
         }
         try {
             return Optional.of(
-                    RecordView.parse(id, payload, json -> parser.apply(json.get(field)))
+                    RecordView.parse(id, payload, json -> RealmRecord.readUri(json.get(field)))
                             .toString());
         } catch (ConfigException e) {
             return Optional.empty(); // reported by the code that uses the record

@@ -32,6 +32,8 @@ class SsoRealmQuotaTest {
             [{"uri": "sso", "is_sso_realm": true,
               "users": [{"username": "jane", "password": "secret"}]},
              {"uri": "shop", "sso_realm_uri": "sso",
+              "users": [{"username": "jane", "sso_realm_uri": "sso"}]},
+             {"uri": "bank", "sso_realm_uri": "sso",
               "users": [{"username": "jane", "sso_realm_uri": "sso"}]}]
             """;
 
@@ -84,16 +86,37 @@ class SsoRealmQuotaTest {
         assertThat(chargedRealms(RecordId.USERS, "")).containsExactly("sso", "sso", "sso");
     }
 
+    /** Returns the realm that is charged for the tombstone of a record. */
+    private static String chargedAfterRemoval(RecordId id) {
+        return new SecurityMap(id.map()).chargedRealm(id.key(), null).orElse("sso");
+    }
+
+    private String issueSsoTicket(Uri realm) {
+        Identity jane = fixture.authenticated(realm, "jane");
+        var scope = new TicketScope(null, "app", "phone");
+        return issuers.tickets.issue(realm, jane, 0, scope, 0).toCompletableFuture().join().token();
+    }
+
+    @Test
+    void chargesEachTenantForTheTombstonesOfItsSsoTickets() {
+        String first = issueSsoTicket(TENANT);
+        issueSsoTicket(Uri.of("bank"));
+
+        assertThat(fixture.repository().ids(RecordId.TICKETS, RecordId.prefix(SSO)))
+                .map(SsoRealmQuotaTest::chargedAfterRemoval)
+                .containsExactlyInAnyOrder("shop", "bank");
+        assertThat(issuers.tickets.verify(Uri.of("bank"), first)).isPresent();
+    }
+
     @Test
     void chargesTenantForSsoTicketsAndTheirRevocation() {
-        Identity jane = fixture.authenticated(TENANT, "jane");
-
-        await(issuers.tickets.issue(TENANT, jane, 0, new TicketScope(null, null, null), 0));
+        issueSsoTicket(TENANT);
         assertThat(chargedRealms(RecordId.TICKETS, "")).containsExactly("shop");
 
         await(issuers.tickets.revokeAll(TENANT, "jane", false, TENANT));
         assertThat(fixture.store().map(RecordId.REVOCATIONS).get(MARKER.key()))
                 .flatMap(it -> new SecurityMap(MARKER.map()).chargedRealm(MARKER.key(), it))
                 .contains("shop");
+        assertThat(chargedAfterRemoval(MARKER)).isEqualTo("shop");
     }
 }

@@ -161,12 +161,12 @@ final class StoreQuota implements AutoCloseable {
             return 0;
         }
         requireRoom(realm, bytes, growths);
-        // Removed records leave tombstones in their owner, which must stay within its limit too.
+        // Tombstones may be charged to another realm, which must stay within its limit too.
         growths.stream()
-                .map(growth -> usage.ownerOf(growth.change.map(), growth.change.key()))
-                .filter(owner -> !owner.equals(realm))
+                .map(growth -> usage.realmOfKey(growth.change.map(), growth.change.key()))
+                .filter(other -> !other.equals(realm))
                 .distinct()
-                .forEach(owner -> requireRoom(owner, 0, growths));
+                .forEach(other -> requireRoom(other, 0, growths));
         usage.addPending(realm, bytes);
         return bytes;
     }

@@ -124,15 +124,15 @@ final class StoreUsage implements AutoCloseable {
         listener.run();
     }
 
-    /** Moves the charge of a record from its owner to its charged realm, or back. */
+    /** Moves the charge of a record from the realm of its key to that of its value, or back. */
     private void transfer(String map, String key, byte @Nullable [] value, int sign) {
-        String owner = ownerOf(map, key);
+        String keyRealm = realmOfKey(map, key);
         String charged = chargedRealm(map, key, value);
-        if (!charged.equals(owner)) {
+        if (!charged.equals(keyRealm)) {
             long stored = sign * (RecordCharge.ofKey(key) + length(value));
             long derived = sign * derivedBytes(map, key, value);
             add(charged, stored, derived);
-            add(owner, -stored, -derived);
+            add(keyRealm, -stored, -derived);
         }
     }
 
@@ -145,12 +145,15 @@ final class StoreUsage implements AutoCloseable {
                 value == null ? storage.read(change.map(), change.key()) : value);
     }
 
+    /** Returns the URI of the realm that is charged for a tombstone or a concurrent version. */
+    String realmOfKey(String map, String key) {
+        return chargedRealm(map, key, null);
+    }
+
     private String chargedRealm(String map, String key, byte @Nullable [] value) {
         String owner = ownerOf(map, key);
         try {
-            return value == null
-                    ? owner
-                    : declarationOf(map).chargedRealm(key, value).orElse(owner);
+            return declarationOf(map).chargedRealm(key, value).orElse(owner);
         } catch (RuntimeException | LinkageError e) {
             LOG.error("Failed to find the realm to charge in {}; charging the owner", map, e);
             return owner;
@@ -200,7 +203,7 @@ final class StoreUsage implements AutoCloseable {
     }
 
     /** Returns the URI of the realm in a key, or of the master realm if the map is undeclared. */
-    String ownerOf(String map, String key) {
+    private String ownerOf(String map, String key) {
         if (!declarations.containsKey(map)) {
             return MASTER;
         }
@@ -214,7 +217,7 @@ final class StoreUsage implements AutoCloseable {
     }
 
     private synchronized void charge(String map, String key, long stored, long derived) {
-        add(ownerOf(map, key), stored, derived);
+        add(realmOfKey(map, key), stored, derived);
         byMap.merge(declarations.containsKey(map) ? map : "other", stored + derived, Long::sum);
     }
 

@@ -12,6 +12,7 @@ import io.patchbay.support.health.Problem;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.testsupport.MemoryStore;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -88,11 +89,16 @@ class StoreQuotaTest {
         assertThat(NodeHealth.problems()).extracting(Problem::subject).doesNotContain("growing");
     }
 
-    /** A map whose records are charged to the realm {@code tenant} and their first byte. */
+    /**
+     * A map whose records are charged to the realm after an {@code @} in their key, or else to the
+     * realm {@code tenant} and their first byte.
+     */
     private record SharedMap(String name) implements StoredMap {
         @Override
-        public Optional<String> chargedRealm(String key, byte[] value) {
-            return Optional.of("tenant" + value[0]);
+        public Optional<String> chargedRealm(String key, byte @Nullable [] value) {
+            return key.contains("@")
+                    ? Optional.of(key.substring(key.indexOf('@') + 1))
+                    : Optional.ofNullable(value).map(bytes -> "tenant" + bytes[0]);
         }
     }
 
@@ -130,6 +136,21 @@ class StoreQuotaTest {
 
         assertThat(quota.usage().total()).isBetween(CAPACITY * 4 / 10, CAPACITY * 6 / 10);
         assertThat(write(remove("shared", "old"))).isTrue();
+    }
+
+    @Test
+    void chargesTombstonesToTheRealmThatTheirKeyNames() {
+        quota.declare(new SharedMap(MAP));
+
+        countAdmitted(i -> write(put("shared", i + "@a", 10)) && write(remove("shared", i + "@a")));
+
+        assertThat(quota.usage().bytesOf("shared")).isZero();
+        assertThat(quota.usage().bytesOf("a")).isBetween(CAPACITY * 4 / 10, CAPACITY * 6 / 10);
+        assertThat(write(put("shared", "new@b", 9_600))).isTrue();
+        try (var restarted = new StoreQuota(local, CAPACITY)) {
+            restarted.declare(new SharedMap(MAP));
+            assertThat(restarted.usage().bytesOf("a")).isEqualTo(quota.usage().bytesOf("a"));
+        }
     }
 
     @Test

@@ -27,11 +27,13 @@ public interface StoredMap {
 
     /**
      * Returns the URI of the realm that is charged for a record, if that is not its owner. A realm
-     * that creates records in a shared realm then cannot use up the quota of that realm. A new
-     * record also needs an owner that is not full, because the owner is still charged for
-     * tombstones and concurrent versions.
+     * that creates records in a shared realm then cannot use up the quota of that realm. If only
+     * the value names that realm, the owner is charged for tombstones and concurrent versions, and
+     * a new record also needs an owner that is not full.
+     *
+     * @param value null for the tombstone and the concurrent versions of the record
      */
-    default Optional<String> chargedRealm(String key, byte[] value) {
+    default Optional<String> chargedRealm(String key, byte @Nullable [] value) {
         return Optional.empty();
     }
 

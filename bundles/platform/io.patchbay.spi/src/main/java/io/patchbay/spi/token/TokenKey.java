@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param realm the realm that signed it
  * @param holder the username or external ID to which it was issued
- * @param scope distinguishes the records of one holder
+ * @param scope distinguishes the records of one holder. For a ticket, the last element is the realm
+ *     that is charged for the record, or empty for the signing realm
  */
 public record TokenKey(TokenKind kind, Uri realm, String holder, List<String> scope) {}
