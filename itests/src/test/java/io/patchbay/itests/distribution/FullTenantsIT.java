@@ -10,19 +10,18 @@ import io.patchbay.itests.client.Caller;
 import io.patchbay.json.Json;
 import io.patchbay.support.memory.MemoryPolicy;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Fills the record quotas and the budgets of several tenants of one node at the same time. */
-@Tag("extended")
 class FullTenantsIT {
     private static final long HEAP_BYTES = 256 << 20;
     private static final String UNAVAILABLE = "wamp.error.unavailable";
@@ -78,13 +77,19 @@ class FullTenantsIT {
         }
     }
 
-    /** Adds groups, because the node also keeps them decoded. */
+    /** Adds sources, because the node also keeps them decoded. */
     private static void fillRecords(Caller tenant) throws IOException {
         Caller.Response response;
         int count = 0;
         do {
-            Object group = Map.of("name", "g" + count++, "meta", Map.of("text", TEXT));
-            response = tenant.call("bondy.group.add", group);
+            String cidr = "10.%d.%d.0/24".formatted(count / 256, count % 256);
+            count++;
+            var source = new HashMap<String, Object>();
+            source.put("usernames", "all");
+            source.put("authmethod", "trust");
+            source.put("cidr", cidr);
+            source.put("meta", Map.of("text", TEXT));
+            response = tenant.call("bondy.source.add", source);
         } while (response.error() == null);
         assertThat(response.error()).as("%s", response).isEqualTo(UNAVAILABLE);
     }
