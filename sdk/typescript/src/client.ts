@@ -124,7 +124,7 @@ export class Client<C extends Contracts = NoContracts> {
   ): Promise<() => void> {
     return this.#bind(uri, async (wamp, _lifetime, session) => {
       const registration = await wamp.register(uri, async (args, kwargs, details) => {
-        const response = await respond(session, () => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
+        const response = await respond(session, uri, () => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
           this.#report(error);
           return new WampError('wamp.error.runtime_error');
         });
@@ -291,14 +291,14 @@ export class Client<C extends Contracts = NoContracts> {
 }
 
 /** Runs a procedure, and returns the result or error for its caller. Throws what the caller must not or cannot get. */
-async function respond(session: Session, procedure: () => unknown): Promise<Result | WampError> {
+async function respond(session: Session, uri: string, procedure: () => unknown): Promise<Result | WampError> {
   let response: Result | WampError;
   try {
     const value = await procedure();
     response = value instanceof Result ? value : new Result(value === undefined ? [] : [value], {});
   } catch (error) {
-    // NOT_CONNECTED from a nested request would tell the caller that its own call was not executed.
-    if (!(error instanceof WampError) || error.error === NOT_CONNECTED) throw error;
+    // These errors of a nested request would tell the caller that its own call was not executed.
+    if (!(error instanceof WampError) || error.error === NOT_CONNECTED || isUnregistered(error, uri)) throw error;
     response = error;
   }
   session.onSend(measurePayload(response.args, response.kwargs));

@@ -18,6 +18,7 @@ import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -272,7 +273,11 @@ public final class Realm implements RealmPeers {
         }
         meta.releaseMemory();
         policy.handOffMemory().close();
-        sessions.values().forEach(member -> member.session().memory().account().close());
+        for (RealmSession member : sessions.values()) {
+            MemoryAccount account = member.session().memory().account();
+            account.close();
+            account.shrinkTo(0); // work that has retained it may now wait forever
+        }
         forEachSession(
                 member -> member.session().shutDownOnLoop(WampError.CLOSE_REALM, Dict.EMPTY));
     }

@@ -129,11 +129,13 @@ final class RequestQueue {
     private void awaitTurn() {
         isWaiting = true;
         awaitsTurn = true;
+        Runnable release = session.memory().account().retain();
         session.loopState()
                 .incrementalTasks()
                 .add(
                         session.realm(),
                         () -> {
+                            release.run();
                             if (awaitsTurn) {
                                 drain();
                             }

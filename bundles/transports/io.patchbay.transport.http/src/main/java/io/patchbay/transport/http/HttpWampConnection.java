@@ -333,12 +333,12 @@ final class HttpWampConnection implements SharingConnection {
         int remainingBytes = MAX_BYTES_PER_ITERATION;
         long start = loop.nanoTime();
         while (reading && closeReason == null && handler != null && !sendRequests.isEmpty()) {
-            if (remainingBytes <= 0) {
-                deliverLater();
-                return;
-            }
             if (loop.nanoTime() - start > IncrementalTaskQueue.TIME_SLICE_NANOS && trusted) {
                 awaitTurn();
+                return;
+            }
+            if (remainingBytes <= 0) {
+                deliverLater();
                 return;
             }
             SendRequest next = sendRequests.getFirst();
