@@ -5,6 +5,7 @@ import static io.patchbay.core.relay.RelayFixture.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.broker.EventLogFixture;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RealmLink.State;
 import io.patchbay.support.memory.NodeMemory;
@@ -19,9 +20,11 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -262,7 +265,8 @@ class RelayTest {
     }
 
     @Test
-    void dynamicRouteKeepsForwardingToHistory() {
+    void dynamicRouteKeepsForwardingToHistory(@TempDir Path directory) {
+        var logs = new EventLogFixture(routers.router(1), directory);
         String rule = "\"history\": [{\"uri\": \"" + TOPIC + "\"}], \"sources\"";
         routers.setRealms(1, RouterKit.OPEN_REALM.replace("\"sources\"", rule));
         var dynamic = Map.of("uri", TOPIC, "direction", "both", "subscription", "dynamic");
@@ -278,6 +282,7 @@ class RelayTest {
 
         assertThat(link.counters().out.events.sum()).isOne();
         routers.setRealms(1, RouterKit.OPEN_REALM); // the rule holds a subscription
+        logs.close();
     }
 
     @Test
