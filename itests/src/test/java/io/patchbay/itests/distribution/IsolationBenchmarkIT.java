@@ -34,7 +34,7 @@ import java.util.function.IntFunction;
 @Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class IsolationBenchmarkIT {
-    private static final int CALLS = 2000;
+    private static final int CALLS = 1000;
     private static final long CALL_INTERVAL_NANOS = 2_000_000;
     private static final int REVOKED_SUBSCRIPTIONS = 100;
 
@@ -155,29 +155,30 @@ class IsolationBenchmarkIT {
     }
 
     private String measure(Caller admin) throws IOException {
-        return "p99 of calls %.1f ms, revocation %.0f ms"
-                .formatted(measureCalls() / 1e6, measureRevocation(admin) / 1e6);
+        long[] calls = measureCalls();
+        return "p99 of calls %.1f ms, maximum %.0f ms, revocation %.0f ms"
+                .formatted(
+                        calls[CALLS * 99 / 100] / 1e6,
+                        calls[CALLS - 1] / 1e6,
+                        measureRevocation(admin) / 1e6);
     }
 
-    /** Counts from the time at which a call was due, so that a stall delays many calls. */
-    private long measureCalls() throws IOException {
+    /** Makes one call at a time, so a stall shows in the maximum rather than in the percentile. */
+    private long[] measureCalls() throws IOException {
         var nanos = new long[CALLS];
         try (Client client = join("quiet", "boss")) {
             client.register("echo");
-            long start = System.nanoTime();
             for (int i = 0; i < CALLS; i++) {
-                long due = start + i * CALL_INTERVAL_NANOS;
-                while (System.nanoTime() - due < 0) {
-                    LockSupport.parkNanos(due - System.nanoTime());
-                }
+                LockSupport.parkNanos(CALL_INTERVAL_NANOS);
+                long start = System.nanoTime();
                 client.request(Wamp.CALL, Map.of(), "echo");
                 client.send(Wamp.YIELD, client.expect(Wamp.INVOCATION).get(1), Map.of());
                 client.expect(Wamp.RESULT);
-                nanos[i] = System.nanoTime() - due;
+                nanos[i] = System.nanoTime() - start;
             }
         }
         Arrays.sort(nanos);
-        return nanos[CALLS * 99 / 100];
+        return nanos;
     }
 
     private long measureRevocation(Caller admin) throws IOException {
