@@ -82,7 +82,7 @@ final class MemoryRouter implements SessionContext {
                     MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "bench");
     private final InlineEventLoop loop = new InlineEventLoop();
-    private final LoopState state = new LoopState(loop, (realm, nanos) -> {});
+    private final LoopState state = new LoopState(loop);
     private final Map<SerializerKind, Serializer> serializers = new EnumMap<>(SerializerKind.class);
 
     /** Creates a router with anonymous access and no authorization. */

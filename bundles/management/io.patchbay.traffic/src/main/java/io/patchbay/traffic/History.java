@@ -26,7 +26,7 @@ final class History {
         DENIALS,
         FAILED_LOGINS,
         DISCONNECTS,
-        /** The milliseconds of long tasks on the event loops. */
+        /** The milliseconds used on the event loops. */
         TASK_MS
     }
 

@@ -33,7 +33,7 @@ final class TotalsReport implements Report {
     private static final List<String> SERIES = Rows.namesOf(Series.values());
     private static final int MAX_REALMS = 100;
 
-    /** Weighs long tasks against requests, because they can keep a realm busy without any. */
+    /** Weighs time against requests, because a long task can keep a realm busy without any. */
     private static final int REQUESTS_PER_TASK_MS = 100;
 
     @Override
@@ -61,7 +61,7 @@ final class TotalsReport implements Report {
         Schema sample =
                 Schema.object("TrafficSample")
                         .describedAs(
-                                "The number of sessions, and rates per second. `task_ms` is the time of long tasks on the event loops")
+                                "The number of sessions, and rates per second. `task_ms` is the time used on the event loops")
                         .required(NUMBER, SERIES.toArray(String[]::new))
                         .optional(INTEGER, "time")
                         .optional(STRING, NODE, REALM)

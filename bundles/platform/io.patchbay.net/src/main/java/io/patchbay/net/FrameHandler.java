@@ -29,13 +29,14 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
-    /** Limits how long undelivered input keeps a session alive after its channel has closed. */
+    /** Limits how long input that makes no progress keeps the session of a closed channel alive. */
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
 
     final NettyConnection connection;
     private final @Nullable Duration frameTimeout;
     private TrafficCounters.@Nullable PerLoop traffic;
     private int completedFrames;
+    private long deliveredMessages;
     private long bytesSinceCheck;
     private @Nullable Timer frameTimer;
     private @Nullable Heartbeat heartbeat;
@@ -123,6 +124,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         var in = (ByteBuf) message;
+        boolean hasTurn = connection.beginTurn();
         try {
             if (traffic != null) {
                 traffic.received(in.readableBytes());
@@ -135,13 +137,10 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             chargeInput();
         } finally {
             in.release();
+            if (hasTurn) {
+                connection.loop().incrementalTasks().endTurn();
+            }
         }
-    }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        connection.endTurn();
-        context.fireChannelReadComplete();
     }
 
     @Override
@@ -153,11 +152,44 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             heartbeat.stop();
         }
         // Epoll reads to the end of the stream even while reading is paused.
-        if (frameTimeout != null && connection.deferDisconnect(this::disconnect)) {
-            frameTimer = connection.loop().schedule(connection::abort, DELIVERY_TIMEOUT);
+        if (frameTimeout != null
+                && connection.deferDisconnect(hasUndeliveredInput(), this::disconnect)) {
+            abortWhenStalled();
         } else {
             disconnect();
         }
+    }
+
+    private void abortWhenStalled() {
+        long deliveredAtStart = deliveredMessages;
+        Runnable check =
+                () -> {
+                    if (deliveredMessages > deliveredAtStart) {
+                        abortWhenStalled();
+                    } else {
+                        NettyChannels.setCloseCause(
+                                connection.channel(),
+                                "the peer disconnected while its input was paused, which is discarded");
+                        connection.abort();
+                    }
+                };
+        frameTimer = connection.loop().schedule(check, DELIVERY_TIMEOUT);
+    }
+
+    /** Returns whether the buffers may contain complete messages. */
+    protected boolean hasUndeliveredInput() {
+        return hasBacklog;
+    }
+
+    /**
+     * Returns whether the connection may buffer so much input while reading is paused. Epoll reads
+     * the whole socket buffer when the peer closes, and that input must not be lost. A session's
+     * buffers are therefore limited only by the memory of its realm.
+     *
+     * @param limit the maximum in bytes for other connections
+     */
+    protected final boolean mayBuffer(long bytes, long limit) {
+        return bytes <= limit || (frameTimeout != null && connection.mayDeliverAfterClose());
     }
 
     private void disconnect() {
@@ -225,7 +257,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         if (length > LargeMessageLimiter.SMALL_MESSAGE_BYTES && !isProcessingLarge) {
             processLarge(data, offset, length, length, this::deliverMessage);
         } else if (connection.handler() != null) {
-            connection.beginTurn();
+            deliveredMessages++;
             connection.handler().receive(data, offset, length);
             connection.onMessageProcessed();
         }
@@ -261,21 +293,22 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
                                 processor);
         connection.setPausedByCongestion(true);
         chargeInput();
-        awaitTurn(size);
+        awaitAdmission(size);
     }
 
-    private void awaitTurn(int size) {
+    private void awaitAdmission(int size) {
         NettyLoop loop = connection.loop();
-        loop.largeMessages().acquire(size, () -> loop.execute(() -> onTurn(size)));
+        loop.largeMessages().acquire(size, () -> loop.execute(() -> onAdmitted(size)));
     }
 
-    private void onTurn(int size) {
+    private void onAdmitted(int size) {
+        boolean hasTurn = connection.beginTurn();
         try {
             LargeMessage message = waiting;
             if (message == null || connection.isClosing()) {
                 waiting = null;
             } else if (NodeMemory.SHARED.isCongested() || connection.isPausedByOthers()) {
-                connection.loop().schedule(() -> awaitTurn(size), RETRY_DELAY);
+                connection.loop().schedule(() -> awaitAdmission(size), RETRY_DELAY);
             } else {
                 waiting = null;
                 connection.setPausedByCongestion(false);
@@ -285,7 +318,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         } catch (RuntimeException e) {
             connection.onTaskFailure(e);
         } finally {
-            connection.endTurn();
+            if (hasTurn) {
+                connection.loop().incrementalTasks().endTurn();
+            }
             connection.loop().largeMessages().release(size);
         }
     }

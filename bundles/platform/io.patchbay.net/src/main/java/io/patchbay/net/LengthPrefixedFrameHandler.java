@@ -36,7 +36,7 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
     /** Handles a complete frame. The array is valid only during the call. */
     protected abstract void deliver(int header, byte[] data, int payloadOffset);
 
-    /** Returns the number of buffered bytes above which the connection is aborted. */
+    /** Returns the number of buffered bytes above which {@link #mayBuffer} aborts. */
     protected abstract long maxBufferedBytes();
 
     /** Delivers buffered frames. Returns whether no complete frame remains. */
@@ -136,7 +136,7 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
     }
 
     private void appendOrAbort(byte[] data, int from, int length, int expectedSize) {
-        if ((long) bufferedBytes + length > maxBufferedBytes()) {
+        if (!mayBuffer((long) bufferedBytes + length, maxBufferedBytes())) {
             connection.abort();
         } else {
             append(data, from, length, expectedSize);

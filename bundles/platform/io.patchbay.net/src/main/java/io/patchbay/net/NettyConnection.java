@@ -13,6 +13,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.spi.transport.SharingConnection;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Uri;
@@ -44,7 +45,10 @@ public abstract class NettyConnection implements SharingConnection {
     /** The maximum number of bytes that {@link #writeHeader} may write. */
     protected static final int MAX_HEADER_BYTES = 16;
 
-    /** Is charged for connections that carry no session of this router, such as relay links. */
+    /**
+     * Is charged for connections that carry no session of this router, such as relay links and
+     * clients that are logging in.
+     */
     private static final Uri NO_REALM = Uri.of("(none)");
 
     /**
@@ -71,15 +75,6 @@ public abstract class NettyConnection implements SharingConnection {
     private static final int MAX_CHUNKS_PER_TURN = 16;
 
     private static final Duration MEMORY_RETRY_DELAY = Duration.ofMillis(100);
-
-    /**
-     * How long a session's messages are processed before it waits for a turn of its realm. One read
-     * can hold thousands of messages, and a tenant controls what each of them costs.
-     */
-    private static final long TURN_NANOS = Duration.ofMillis(10).toNanos();
-
-    /** The same while other sessions of the realm wait, so that more sessions gain no time. */
-    private static final long CONTENDED_TURN_NANOS = 250_000;
 
     private static final AttributeKey<NettyConnection> KEY =
             AttributeKey.valueOf(NettyConnection.class, "connection");
@@ -111,8 +106,6 @@ public abstract class NettyConnection implements SharingConnection {
     private boolean pausedByTransport;
     private boolean pausedByCongestion;
     private boolean pausedForTurn;
-    private boolean isInTurn;
-    private long turnEndNanos;
     private boolean reading = true;
     private int readStateChanges;
     private boolean resumeScheduled;
@@ -296,13 +289,15 @@ public abstract class NettyConnection implements SharingConnection {
      * Keeps the connection of a closed channel alive if the transport has held back input. Output
      * is discarded from now on.
      *
+     * @param hasBacklog whether the transport has buffered frames that it has not delivered
      * @param disconnect runs when the input has been delivered, or the connection is closed or
      *     aborted
      * @return false if the caller must disconnect now
      */
-    final boolean deferDisconnect(Runnable disconnect) {
+    final boolean deferDisconnect(boolean hasBacklog, Runnable disconnect) {
         boolean isHeldBack =
-                pausedByCongestion
+                hasBacklog
+                        || pausedByCongestion
                         || resumeScheduled
                         || ((pausedByTransport || pausedForTurn) && handlerReading);
         if (!isHeldBack || !mayDeliverAfterClose()) {
@@ -495,29 +490,44 @@ public abstract class NettyConnection implements SharingConnection {
         updateReading();
     }
 
-    /** Starts to time the processing of input, unless it is being timed. */
-    final void beginTurn() {
-        if (!isInTurn && authenticated && !realm.equals(NO_REALM)) {
-            beginTurn(loop.longTasks().hasTasks(realm) ? CONTENDED_TURN_NANOS : TURN_NANOS);
+    /**
+     * Returns whether the input takes turns with that of other realms. A connection that carries
+     * the messages of many realms must not, because one of them could then pause all.
+     */
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    /**
+     * Begins a turn for processing input, or pauses reading if the realm has to wait for one.
+     *
+     * @return whether the caller must call {@link IncrementalTaskQueue#endTurn}
+     */
+    final boolean beginTurn() {
+        if (!takesTurns()) {
+            return false;
         }
+        IncrementalTaskQueue tasks = loop.incrementalTasks();
+        if (isReading() && !tasks.mayRunNow(realm)) {
+            awaitTurn();
+        }
+        return tasks.beginTurn(realm);
     }
 
-    private void beginTurn(long nanos) {
-        isInTurn = true;
-        turnEndNanos = loop.nanoTime() + nanos;
-    }
-
-    final void endTurn() {
-        isInTurn = false;
-    }
-
-    /** Pauses reading until the realm's next turn, if this one is over. */
+    /**
+     * Pauses reading if the turn is over. One read can hold thousands of messages, and a tenant
+     * controls what each of them costs.
+     */
     final void onMessageProcessed() {
-        if (isInTurn && !pausedForTurn && loop.nanoTime() - turnEndNanos >= 0) {
-            pausedForTurn = true;
-            updateReading();
-            loop.longTasks().add(realm, this::takeTurn);
+        if (loop.incrementalTasks().isTurnOver() && !pausedForTurn && takesTurns()) {
+            awaitTurn();
         }
+    }
+
+    private void awaitTurn() {
+        pausedForTurn = true;
+        updateReading();
+        loop.incrementalTasks().add(realm, this::takeTurn);
     }
 
     /** Delivers the buffered input within the task, so that its time counts for the realm. */
@@ -526,7 +536,6 @@ public abstract class NettyConnection implements SharingConnection {
         if (!closing) {
             resumeScheduled = true;
             updateReading();
-            beginTurn(TURN_NANOS / 2);
             resume();
         }
         return false;
@@ -779,6 +788,7 @@ public abstract class NettyConnection implements SharingConnection {
 
     private void resume() {
         resumeScheduled = false;
+        boolean hasTurn = beginTurn();
         try {
             if (reading && (closing || drainBacklog()) && reading) {
                 if (deferredDisconnect == null) {
@@ -790,7 +800,9 @@ public abstract class NettyConnection implements SharingConnection {
         } catch (RuntimeException e) {
             onTaskFailure(e);
         } finally {
-            endTurn();
+            if (hasTurn) {
+                loop.incrementalTasks().endTurn();
+            }
         }
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * One of the {@link EventLoops}. It flushes its connections once per iteration, after all ready
  * connections have been read.
  */
-public final class NettyLoop implements EventLoopExecutor {
+public final class NettyLoop implements EventLoopExecutor, IncrementalTaskQueue.Owner {
     /** The length of {@link #scratch}. */
     public static final int SCRATCH_BYTES = 64 * 1024;
 
@@ -31,7 +31,7 @@ public final class NettyLoop implements EventLoopExecutor {
     private final LargeMessageLimiter largeMessages;
     private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
     private final Runnable flush = this::flush;
-    private final IncrementalTaskQueue longTasks = new IncrementalTaskQueue(this);
+    private final IncrementalTaskQueue incrementalTasks = new IncrementalTaskQueue(this);
     private List<NettyConnection> dirty = new ArrayList<>();
     private List<NettyConnection> flushing = new ArrayList<>();
 
@@ -117,12 +117,9 @@ public final class NettyLoop implements EventLoopExecutor {
         dirty.add(connection);
     }
 
-    /**
-     * Returns the queue in which connections wait to flush, or to continue their input. Must be
-     * used on the event loop.
-     */
-    public IncrementalTaskQueue longTasks() {
-        return longTasks;
+    @Override
+    public IncrementalTaskQueue incrementalTasks() {
+        return incrementalTasks;
     }
 
     /** Returns whether so many connections await the flush that spare capacity would add up. */
@@ -147,7 +144,8 @@ public final class NettyLoop implements EventLoopExecutor {
             // After an event for many subscribers, the system calls would block the loop.
             var remainder = new ArrayList<>(batch.subList(immediate, batch.size()));
             // The batch has the connections of any realm.
-            longTasks.forEach(RealmDirectory.MASTER, remainder.iterator(), NettyConnection::flush);
+            incrementalTasks.forEach(
+                    RealmDirectory.MASTER, remainder.iterator(), NettyConnection::flush);
         }
         batch.clear();
     }

@@ -59,8 +59,7 @@ record RouterMetrics(
                 counters.denials.doubleValue());
         sink.counter(
                 "patchbay_realm_task_seconds_total",
-                "Time that the event loops spent on long tasks of the realm, such as large"
-                        + " fan-outs and replays of retained events",
+                "Time that the event loops spent on the messages and long tasks of the realm",
                 counters.taskNanos.doubleValue() / 1e9);
         for (PressureAction action : PressureAction.values()) {
             sink.counter(

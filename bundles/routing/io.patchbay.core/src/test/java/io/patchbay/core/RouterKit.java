@@ -200,7 +200,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         this.node = new Node(name, 1);
         this.otherNodes = otherNodes;
         peerNodes.setLocalNodeName(name);
-        this.loops.forEach(loop -> states.put(loop, new LoopState(loop, realms::countTaskTime)));
+        this.loops.forEach(loop -> states.put(loop, new LoopState(loop)));
         this.localSessions = new LocalRealmSessions(realms, handshakeService, this, loop(0));
         try {
             file = Files.createTempDirectory("patchbay").resolve("realms.json");
@@ -288,7 +288,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
 
     /** Adds an event loop with its own thread. Must be called before any client connects. */
     public void add(EventLoopExecutor loop) {
-        states.put(loop, new LoopState(loop, realms::countTaskTime));
+        states.put(loop, new LoopState(loop));
     }
 
     /** Returns the nodes of this fixture, starting with this one. */

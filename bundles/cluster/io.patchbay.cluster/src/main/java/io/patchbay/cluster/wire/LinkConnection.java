@@ -157,6 +157,11 @@ public final class LinkConnection extends NettyConnection {
 
     /** Sends a message, or aborts the connection if the outbound queue exceeds its limit. */
     @Override
+    protected boolean takesTurns() {
+        return false;
+    }
+
+    @Override
     public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
         if (!isClosing() && pendingBytes() > MAX_PENDING_BYTES) {
             LOG.warn(

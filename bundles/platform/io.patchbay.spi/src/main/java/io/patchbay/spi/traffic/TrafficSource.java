@@ -32,7 +32,7 @@ public interface TrafficSource {
 
         Optional<SessionView> session(long id);
 
-        /** Returns the nanoseconds that this node's event loops have spent on its long tasks. */
+        /** Returns the nanoseconds that this node's event loops have spent on the realm. */
         long taskNanos();
 
         /** Returns the members {@code limits}, {@code usage} and {@code exceeded} of the quotas. */

@@ -3,12 +3,15 @@ package io.patchbay.support.concurrent;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.wamp.Uri;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
@@ -17,8 +20,11 @@ import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Runs long tasks on an event loop in short steps, so that they do not starve its connections.
- * Confined to the event loop.
+ * Divides the time of an event loop among realms. Confined to the event loop.
+ *
+ * <p>Short work, such as the messages of one read, runs at once in a {@linkplain #beginTurn turn}.
+ * Long work is {@linkplain #add added} as a task that runs in short steps, and so is all work of a
+ * realm whose turns have used its allowance since the loop last polled for I/O.
  *
  * <p>Every task belongs to a realm. The realms share the time equally, however many tasks each has
  * and however long their steps take. The tasks of one realm run round-robin. Revocations go first,
@@ -35,8 +41,29 @@ public final class IncrementalTaskQueue {
     /** The time after which the queue lets the event loop poll for I/O. */
     public static final long TIME_SLICE_NANOS = Duration.ofMillis(5).toNanos();
 
+    /** The time that the turns of a realm may take per iteration of the event loop. */
+    private static final long ALLOWANCE_NANOS = Duration.ofMillis(10).toNanos();
+
+    /**
+     * Beyond its allowance, a realm gets short turns up to this total. Queuing the input of a
+     * connection costs more than a typical message, so it would slow down a loop that is merely
+     * busy.
+     */
+    private static final long MAX_OVERDRAFT_NANOS = Duration.ofMillis(50).toNanos();
+
+    private static final long SHORT_TURN_NANOS = 250_000;
+
+    /** Less time than this is not worth a timer, which costs the loop one more poll. */
+    private static final long MIN_SETTLED_NANOS = Duration.ofMillis(1).toNanos();
+
+    /** An event loop that has one queue for all bundles. */
+    public interface Owner {
+        /** Returns the queue, which must be used on the event loop. */
+        IncrementalTaskQueue incrementalTasks();
+    }
+
     private final EventLoopExecutor loop;
-    private final ObjLongConsumer<Uri> timeListener;
+    private volatile ObjLongConsumer<Uri> timeListener = (realm, nanos) -> {};
     private final FairTasks revocations = new FairTasks();
     private final FairTasks others = new FairTasks();
 
@@ -45,6 +72,18 @@ public final class IncrementalTaskQueue {
 
     private boolean isRunning;
     private long sliceStart;
+
+    /** The nanoseconds of each realm's turns since {@link #settle}. */
+    private final Map<Uri, long[]> turnNanos = new HashMap<>();
+
+    private long unsettledNanos;
+
+    /** The realm of the turn or step that is running. */
+    private @Nullable Uri current;
+
+    private long turnStart;
+    private long turnEnd;
+    private boolean isOverrun;
 
     /** The tasks of one realm. */
     private static final class RealmTasks {
@@ -97,11 +136,13 @@ public final class IncrementalTaskQueue {
             lastServedUsedNanos = tasks.usedNanos;
             BooleanSupplier step = tasks.steps.remove();
             long start = loop.nanoTime();
+            begin(tasks.realm, start, TIME_SLICE_NANOS);
             try {
                 if (step.getAsBoolean()) {
                     tasks.steps.add(step);
                 }
             } finally {
+                current = null;
                 long nanos = loop.nanoTime() - start;
                 tasks.usedNanos += nanos;
                 if (tasks.steps.isEmpty()) {
@@ -114,18 +155,107 @@ public final class IncrementalTaskQueue {
         }
     }
 
-    /** Creates a queue whose time is not reported. */
+    /** Creates a queue. Prefer {@link #of}, unless the caller owns the event loop. */
     public IncrementalTaskQueue(EventLoopExecutor loop) {
-        this(loop, (realm, nanos) -> {});
+        this.loop = loop;
+    }
+
+    /** Returns the queue of an event loop, or a new one if the loop is no {@link Owner}. */
+    public static IncrementalTaskQueue of(EventLoopExecutor loop) {
+        return loop instanceof Owner owner
+                ? owner.incrementalTasks()
+                : new IncrementalTaskQueue(loop);
     }
 
     /**
-     * @param timeListener gets the realm and the nanoseconds of each step, also of one that throws.
-     *     It runs on the event loop, and must not block
+     * Replaces the listener that gets the nanoseconds of each realm's turns and steps, also of
+     * those that throw. It runs on the event loop, and must not block. Thread-safe.
      */
-    public IncrementalTaskQueue(EventLoopExecutor loop, ObjLongConsumer<Uri> timeListener) {
-        this.loop = loop;
-        this.timeListener = timeListener;
+    public void setTimeListener(ObjLongConsumer<Uri> listener) {
+        timeListener = listener;
+    }
+
+    /** Removes the listener, unless another one has replaced it. Thread-safe. */
+    public void removeTimeListener(ObjLongConsumer<Uri> listener) {
+        if (timeListener == listener) {
+            timeListener = (realm, nanos) -> {};
+        }
+    }
+
+    /**
+     * Returns whether a realm may work now, instead of adding a task. Within a turn or step, this
+     * is so until that has taken far too long. The answer changes only when a turn or {@link
+     * #runInTurn} ends, or in a later task of the loop.
+     */
+    public boolean mayRunNow(Uri realm) {
+        return current != null ? !isOverrun : usedNanos(realm) < MAX_OVERDRAFT_NANOS;
+    }
+
+    private long usedNanos(Uri realm) {
+        long[] used = turnNanos.get(realm);
+        return used == null ? 0 : used[0];
+    }
+
+    /**
+     * Starts to charge the loop's time to a realm, unless a turn or step is running.
+     *
+     * @return whether a turn has begun; the caller must then call {@link #endTurn} in a {@code
+     *     finally} block
+     */
+    public boolean beginTurn(Uri realm) {
+        if (current != null) {
+            return false;
+        }
+        // While tasks of the realm wait, more connections must not gain it more time.
+        long remaining = isRunning && hasTasks(realm) ? 0 : ALLOWANCE_NANOS - usedNanos(realm);
+        begin(realm, loop.nanoTime(), Math.max(remaining, SHORT_TURN_NANOS));
+        return true;
+    }
+
+    private void begin(Uri realm, long now, long nanos) {
+        current = realm;
+        turnStart = now;
+        turnEnd = now + nanos;
+        isOverrun = false;
+    }
+
+    /** Returns whether the running turn or step should stop, and continue in a task. */
+    public boolean isTurnOver() {
+        return current != null && loop.nanoTime() - turnEnd >= 0;
+    }
+
+    /** Ends the turn that {@link #beginTurn} has begun. */
+    public void endTurn() {
+        long nanos = loop.nanoTime() - turnStart;
+        turnNanos.computeIfAbsent(Objects.requireNonNull(current), realm -> new long[1])[0] +=
+                nanos;
+        current = null;
+        boolean isScheduled = unsettledNanos >= MIN_SETTLED_NANOS;
+        unsettledNanos += nanos;
+        if (!isScheduled && unsettledNanos >= MIN_SETTLED_NANOS) {
+            loop.schedule(this::settle, Duration.ZERO);
+        }
+    }
+
+    /** Runs work in a turn of a realm, or as a part of the turn or step that is running. */
+    public void runInTurn(Uri realm, Runnable work) {
+        boolean hasBegun = beginTurn(realm);
+        try {
+            work.run();
+        } finally {
+            if (hasBegun) {
+                endTurn();
+            } else {
+                isOverrun = loop.nanoTime() - turnStart >= MAX_OVERDRAFT_NANOS;
+            }
+        }
+    }
+
+    /** Reports the time of the turns, and renews the allowances. */
+    private void settle() {
+        turnNanos.forEach((realm, nanos) -> timeListener.accept(realm, nanos[0]));
+        turnNanos.clear();
+        unsettledNanos = 0;
     }
 
     /**

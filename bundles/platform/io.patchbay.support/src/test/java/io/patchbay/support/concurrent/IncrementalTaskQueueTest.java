@@ -126,19 +126,31 @@ class IncrementalTaskQueueTest {
     }
 
     @Test
-    void reportsTheTimeOfTasksAndRevocationsByRealm() {
+    void reportsTheTimeOfTurnsTasksAndRevocationsByRealm() {
         var nanosByRealm = new HashMap<Uri, Long>();
-        var slow =
-                new IncrementalTaskQueue(
-                        new SlowLoop(loop, executed),
-                        (realm, nanos) -> nanosByRealm.merge(realm, nanos, Long::sum));
+        var slow = new IncrementalTaskQueue(new SlowLoop(loop, executed));
+        slow.setTimeListener((realm, nanos) -> nanosByRealm.merge(realm, nanos, Long::sum));
+        slow.runInTurn(OTHER_REALM, () -> slow.runInTurn(REALM, () -> executed.add("nested")));
         slow.add(REALM, task("a", 3));
         slow.addRevocation(REALM, task("r", 2));
         slow.add(OTHER_REALM, task("b", 1));
 
         runAllSlices();
 
-        assertThat(nanosByRealm).isEqualTo(Map.of(REALM, 10_000_000L, OTHER_REALM, 2_000_000L));
+        assertThat(nanosByRealm).isEqualTo(Map.of(REALM, 10_000_000L, OTHER_REALM, 4_000_000L));
+    }
+
+    @Test
+    void makesARealmWaitUntilTheNextPollAfterManyShortTurns() {
+        var slow = new IncrementalTaskQueue(new SlowLoop(loop, executed));
+        while (slow.mayRunNow(REALM) && executed.size() < 1_000) {
+            slow.runInTurn(REALM, () -> executed.add("a"));
+        }
+
+        assertThat(executed).hasSize(25);
+        assertThat(slow.mayRunNow(OTHER_REALM)).isTrue();
+        loop.advance(Duration.ZERO);
+        assertThat(slow.mayRunNow(REALM)).isTrue();
     }
 
     /** An event loop on which each executed step takes two milliseconds. */

@@ -95,9 +95,9 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
     }
 
     /** Reports an event that found no room in the event loop's queue as dropped. Thread-safe. */
-    synchronized void onEventRefused() {
+    synchronized void onEventRefused(Uri realm) {
         if (refusedEvents++ == 0) {
-            loopState.loop().execute(this::reportRefusedEvents);
+            loopState.execute(realm, this::reportRefusedEvents);
         }
     }
 
@@ -158,6 +158,6 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
     private static boolean isEligible(Subscriber subscriber, Publication publication) {
         return subscriber.isRelay
                 ? RelayedEvent.isEligible(subscriber.session, publication.topic, publication.filter)
-                : publication.isEligible(subscriber.session);
+                : subscriber.state.isEligibleFor(publication);
     }
 }

@@ -98,12 +98,12 @@ final class Publication implements Consumer<Subscription>, HeapSized {
         }
         hasLocalReceivers = true;
         boolean isLarge = subscription.subscriberCount() > MAX_INLINE_SUBSCRIBERS;
-        boolean isSameLoop =
+        boolean isInline =
                 !isQueued
                         && !isLarge
                         && targets.length == 1
-                        && targets[0].loopState == publisher.loopState();
-        Payload eventPayload = isSameLoop ? payload : detachedPayload();
+                        && targets[0].loopState.runsInline(publisher);
+        Payload eventPayload = isInline ? payload : detachedPayload();
         var message = new Event(subscription.id(), id, details(subscription.match()), eventPayload);
         String shardKey = resourceKey == null ? null : subscription.shardOf(resourceKey);
         var event = new EncodedEvent(message, shardKey);
@@ -119,7 +119,7 @@ final class Publication implements Consumer<Subscription>, HeapSized {
                                     task -> handOff(target, 1, task))
                             : handOff(target, receivers, () -> target.deliver(event, this));
             if (!isAccepted) {
-                target.onEventRefused();
+                target.onEventRefused(publisher.realm());
                 publisher.onEventLost();
                 trace.step(TraceStep.Kind.DROPPED, HandOffMemory.EXHAUSTED);
             }
@@ -127,11 +127,9 @@ final class Publication implements Consumer<Subscription>, HeapSized {
     }
 
     private boolean handOff(PerLoopSubscribers target, int receivers, Runnable delivery) {
-        if (!isQueued && target.loopState == publisher.loopState()) {
-            delivery.run();
-            return true;
-        }
-        return target.loopState.tryEnqueue(publisher, this, receivers, delivery);
+        return isQueued
+                ? target.loopState.tryEnqueue(publisher, this, receivers, delivery)
+                : target.loopState.tryRun(publisher, this, receivers, delivery);
     }
 
     @Override

@@ -82,7 +82,7 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
         Runnable task = () -> publish(publisher, event);
         boolean isAccepted =
                 isOrdered
-                        ? session.loopState().tryEnqueue(publisher, event, task)
+                        ? session.loopState().tryEnqueue(publisher, event, 1, task)
                         : session.tryHandOff(publisher, event, task);
         if (!isAccepted) {
             drop(event);

@@ -4,6 +4,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.wamp.Uri;
 
 /**
  * A back-pressure handle for a sender on another node: either a remote publisher, or the remote
@@ -11,31 +12,38 @@ import io.patchbay.core.runtime.LoopState;
  *
  * @param session the session ID of the remote publisher or the local caller
  */
-record RemoteFlowControl(PeerChannel channel, Realm realm, long session) implements FlowControlled {
+record RemoteFlowControl(PeerChannel channel, Realm localRealm, long session)
+        implements FlowControlled {
     @Override
     public LoopState loopState() {
         return channel.loopState;
     }
 
     @Override
+    public Uri realm() {
+        return localRealm.uri();
+    }
+
+    @Override
     public HandOffMemory handOffMemory() {
-        return realm.policy().handOffMemory();
+        return localRealm.policy().handOffMemory();
     }
 
     /** A PAUSE does not stop what the peer has already queued, but the proxy stops the channel. */
     @Override
     public FlowControlled input() {
-        PeerForwardingSession proxy = channel.peerNode.remoteRealm(realm).proxyAt(channel.index);
+        PeerForwardingSession proxy =
+                channel.peerNode.remoteRealm(localRealm).proxyAt(channel.index);
         return proxy == null ? this : proxy.session;
     }
 
     @Override
     public void pause() {
-        loop().execute(() -> channel.writer.sendControl(FrameType.PAUSE, realm, session));
+        loop().execute(() -> channel.writer.sendControl(FrameType.PAUSE, localRealm, session));
     }
 
     @Override
     public void resume() {
-        channel.writer.sendControl(FrameType.RESUME, realm, session);
+        channel.writer.sendControl(FrameType.RESUME, localRealm, session);
     }
 }

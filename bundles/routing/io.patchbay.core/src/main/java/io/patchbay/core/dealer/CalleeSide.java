@@ -157,8 +157,8 @@ final class CalleeSide {
         }
         if (call.receivesProgress) {
             Dict details = custom.isEmpty() ? PROGRESS : custom.with("progress", true);
-            boolean isSameLoop = call.caller.loopState() == callee.loopState();
-            Payload payload = isSameLoop ? message.payload() : message.payload().detach();
+            boolean isInline = call.caller.loopState().runsInline(callee);
+            Payload payload = isInline ? message.payload() : message.payload().detach();
             var result = new Result(call.request, details, payload);
             if (!call.caller.tryHandOff(
                     callee, call.with(result), () -> CallerSide.progress(call, result))) {
@@ -223,7 +223,7 @@ final class CalleeSide {
 
     /** Forwards the final RESULT or ERROR to the caller. */
     private static void respond(PendingCall call, RouterSession callee, Message response) {
-        if (call.caller.loopState() == callee.loopState()) {
+        if (call.caller.loopState().runsInline(callee)) {
             CallerSide.forward(call, response);
             return;
         }

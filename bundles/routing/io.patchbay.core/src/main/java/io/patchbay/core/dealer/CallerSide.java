@@ -92,7 +92,7 @@ final class CallerSide {
         }
         boolean isReroutable =
                 callee.supportsReroute() && callee.registration().hasMultipleTargets();
-        if (callee.session().loopState() == caller.loopState() && !isReroutable) {
+        if (callee.session().loopState().runsInline(caller) && !isReroutable) {
             CalleeSide.invoke(call, callee, payload);
             return;
         }
@@ -122,7 +122,7 @@ final class CallerSide {
     static void continueCall(PendingCall call, boolean progress, Payload payload) {
         Callee callee = call.callee;
         call.callerState.calls().onContinuation(call);
-        if (callee.session().loopState() == call.caller.loopState()) {
+        if (callee.session().loopState().runsInline(call.caller)) {
             CalleeSide.sendContinuation(call, callee, progress, payload);
         } else {
             Payload detached = payload.detach();

@@ -252,8 +252,7 @@ public final class Dealer {
     public void onCallReturned(DealerSession proxy, Message.Error rejection) {
         PendingCall call = proxy.invocations().complete(rejection.request());
         if (call != null) {
-            boolean isSameLoop = call.caller.loopState() == proxy.session().loopState();
-            Payload payload = isSameLoop ? rejection.payload() : rejection.payload().detach();
+            Payload payload = rejection.payload().detach();
             String text = rejection.details().string("message", "");
             CalleeSide.returnForRerouting(call, call.callee, payload, rejection.error(), text);
         }

@@ -7,6 +7,7 @@ import io.patchbay.client.WampClient;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.support.memory.SizeEstimator;
@@ -95,7 +96,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
     public Call startCall(
             Uri procedure, Dict options, Payload payload, ProgressHandler progressHandler) {
         var call = new OngoingCall(progressHandler);
-        session.loop().execute(() -> call.start(procedure, options, payload));
+        session.execute(() -> call.start(procedure, options, payload));
         return call;
     }
 
@@ -163,7 +164,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
         @Override
         public void cancel() {
-            session.loop().execute(this::interrupt);
+            session.execute(this::interrupt);
         }
 
         private void interrupt() {
@@ -196,12 +197,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
         CompletionStage<Long> result = request.response.thenApply(LocalClient::publicationId);
         Runnable publish =
                 () -> send(request, handler -> client.request(charged(message), handler));
-        session.loop()
-                .execute(
-                        () -> {
-                            deferred.add(publish);
-                            sendDeferred();
-                        });
+        session.execute(
+                () -> {
+                    deferred.add(publish);
+                    sendDeferred();
+                });
         return result;
     }
 
@@ -211,8 +211,13 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     /** Sends the deferred publications until the session is paused. They fail once it has ended. */
     private void sendDeferred() {
+        IncrementalTaskQueue tasks = session.loopState().incrementalTasks();
         while ((pauses <= 0 || hasEnded) && !deferred.isEmpty()) {
             deferred.remove().run();
+            if (!deferred.isEmpty() && !hasEnded && tasks.isTurnOver()) {
+                session.execute(this::sendDeferred);
+                return;
+            }
         }
     }
 
@@ -262,7 +267,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
             var request = new Request();
             CompletionStage<Void> released =
                     request.response.thenAccept(done -> removeListener(this));
-            session.loop().execute(() -> send(request, this::unsubscribe));
+            session.execute(() -> send(request, this::unsubscribe));
             return released;
         }
 
@@ -353,7 +358,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
             Consumer<Request> sender, Function<Message, T> onResponse) {
         var request = new Request();
         CompletionStage<T> result = request.response.thenApply(onResponse);
-        session.loop().execute(() -> send(request, sender));
+        session.execute(() -> send(request, sender));
         return result;
     }
 
@@ -442,7 +447,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
         long bytes = INVOCATION_BYTES + invocation.heapSize();
         session.memory().charge(bytes);
         // Deferred because the dealer records the invocation only after this method returns.
-        session.loop().execute(() -> invoke(request, bytes, handler, details, payload));
+        session.execute(() -> invoke(request, bytes, handler, details, payload));
     }
 
     private void invoke(
@@ -466,12 +471,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
                         : result;
         MemoryAccount memory = realmMemory.input().openUnsheddable("a queued response");
         memory.reserve(payload == null ? 0 : payload.heapSize());
-        session.loop()
-                .execute(
-                        () -> {
-                            memory.close();
-                            respond(request, bytes, result, failure);
-                        });
+        session.execute(
+                () -> {
+                    memory.close();
+                    respond(request, bytes, result, failure);
+                });
     }
 
     private void respond(
@@ -532,7 +536,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
     @Override
     public void resume() {
         if (--pauses <= 0 && !deferred.isEmpty()) {
-            session.loop().execute(this::sendDeferred);
+            session.execute(this::sendDeferred);
         }
     }
 
@@ -590,12 +594,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     @Override
     public void close() {
-        session.loop()
-                .execute(
-                        () -> {
-                            member.flush();
-                            end();
-                        });
+        session.execute(
+                () -> {
+                    member.flush();
+                    end();
+                });
     }
 
     private void end() {

@@ -79,7 +79,7 @@ public final class RealmRegistry implements RealmDirectory.Listener, SessionTerm
         return Uri.of(LetterCase.lower(uri.toString()));
     }
 
-    /** Adds to the time that a realm has used for long tasks, unless it has been deleted. */
+    /** Adds to the time that a realm has used on the event loops, unless it has been deleted. */
     public void countTaskTime(Uri uri, long nanos) {
         Realm realm = realms.get(uri);
         if (realm != null) {

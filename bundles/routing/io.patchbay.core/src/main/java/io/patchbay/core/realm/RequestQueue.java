@@ -59,7 +59,7 @@ final class RequestQueue {
         stage.whenComplete(
                 (result, failure) -> {
                     release.run();
-                    session.loop().execute(this::drain);
+                    session.execute(this::drain);
                 });
     }
 

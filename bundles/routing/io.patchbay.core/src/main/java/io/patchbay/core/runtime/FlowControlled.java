@@ -1,6 +1,7 @@
 package io.patchbay.core.runtime;
 
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.Uri;
 
 /** A local or remote message source to which back-pressure can be applied. */
 public interface FlowControlled extends Sender {
@@ -11,6 +12,9 @@ public interface FlowControlled extends Sender {
     default EventLoopExecutor loop() {
         return loopState().loop();
     }
+
+    /** Returns the realm whose time the source's messages use. Thread-safe. */
+    Uri realm();
 
     /** Returns the memory that is charged for the source's queued messages. Thread-safe. */
     HandOffMemory handOffMemory();

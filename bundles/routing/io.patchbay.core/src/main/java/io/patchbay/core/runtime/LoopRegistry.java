@@ -24,12 +24,13 @@ public final class LoopRegistry {
         int referenceCount;
 
         LoopEntry(EventLoopExecutor loop) {
-            state = new LoopState(loop, taskTimeListener);
+            state = new LoopState(loop);
+            state.incrementalTasks().setTimeListener(taskTimeListener);
         }
     }
 
     /**
-     * @param taskTimeListener gets the nanoseconds that a realm uses for long tasks, on any loop
+     * @param taskTimeListener gets the nanoseconds that a realm uses of any event loop
      */
     public LoopRegistry(ObjLongConsumer<Uri> taskTimeListener) {
         this.taskTimeListener = taskTimeListener;
@@ -52,6 +53,8 @@ public final class LoopRegistry {
         LoopEntry entry = entries.get(loop);
         if (entry != null && --entry.referenceCount == 0) {
             entries.remove(loop);
+            // The event loop outlives this bundle.
+            entry.state.incrementalTasks().removeTimeListener(taskTimeListener);
             divideBacklog();
             releasedCounts.add(entry.state.counts());
         }

@@ -8,7 +8,6 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;
 
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ObjLongConsumer;
 
 /**
  * The state shared by the sessions on one event loop. Written on that event loop; the message
@@ -20,24 +19,28 @@ public final class LoopState {
     /** The bytes of backlog that take about as long to process as one further delivery. */
     private static final long RECEIVER_WEIGHT = 64;
 
+    /** The part of the backlog that may wait for the turn of one realm. */
+    private static final int REALM_BACKLOG_DIVISOR = 4;
+
     private final EventLoopExecutor loop;
     private final CodecCache codecs = new CodecCache();
     private final MessageCounts counts = new MessageCounts();
     private final TimerWheel deadlines;
     private final IncrementalTaskQueue incrementalTasks;
+    private final OrderedTasks orderedTasks;
     private final FanOutQueue fanOuts = new FanOutQueue(this);
+
+    /** The weight of the queued hand-offs that are not charged to their realms. */
     private final AtomicLong backlog = new AtomicLong();
 
     /** Senders are paused above this. */
     private volatile long maxBacklogBytes = MAX_BACKLOG_BYTES;
 
-    /**
-     * @param taskTimeListener gets the nanoseconds that a realm uses of {@link #incrementalTasks}
-     */
-    public LoopState(EventLoopExecutor loop, ObjLongConsumer<Uri> taskTimeListener) {
+    public LoopState(EventLoopExecutor loop) {
         this.loop = loop;
         this.deadlines = new TimerWheel(loop);
-        this.incrementalTasks = new IncrementalTaskQueue(loop, taskTimeListener);
+        this.incrementalTasks = IncrementalTaskQueue.of(loop);
+        this.orderedTasks = new OrderedTasks(incrementalTasks);
     }
 
     public EventLoopExecutor loop() {
@@ -76,70 +79,117 @@ public final class LoopState {
     }
 
     /**
-     * Runs a task inline if the sender uses this event loop, otherwise queues it behind the
-     * sender's earlier tasks. If the queue is full, pauses the sender and charges the task to its
-     * realm.
+     * Queues a task of a realm behind that realm's earlier tasks and hand-offs. Unlike a hand-off,
+     * it is neither charged nor refused. Thread-safe.
+     */
+    public void execute(Uri realm, Runnable task) {
+        loop.execute(() -> orderedTasks.run(realm, 0, task));
+    }
+
+    /**
+     * Returns whether the next hand-off from the sender runs before {@link #tryRun} returns, so
+     * that it may refer to the transport's buffer. Must be called on the sender's event loop.
+     */
+    public boolean runsInline(FlowControlled sender) {
+        return sender.loopState() == this && orderedTasks.mayRunNow(sender.realm());
+    }
+
+    /**
+     * Hands a task off to this event loop. It {@linkplain #runsInline runs inline}, or is queued
+     * behind the sender's earlier tasks. If the queue is full, pauses the sender and charges the
+     * task to its realm.
      *
      * @param data what the task retains
      * @return {@code false} if the task is refused; see {@link HandOffMemory#EXHAUSTED}
      */
     public boolean tryRun(FlowControlled sender, HeapSized data, Runnable task) {
-        if (sender.loopState() == this) {
-            task.run();
-            return true;
-        }
-        return tryEnqueue(sender, data, task);
+        return tryRun(sender, data, 1, task);
+    }
+
+    /**
+     * Like {@link #tryRun}, for a task that sends a message to several sessions. Each counts
+     * towards the backlog, which thereby also limits how long later messages of the realm wait.
+     */
+    public boolean tryRun(FlowControlled sender, HeapSized data, int receivers, Runnable task) {
+        return handOff(sender, data, receivers, task, true);
     }
 
     /** Like {@link #tryRun}, for a task that ends work that was admitted before. */
     public void run(FlowControlled sender, HeapSized data, Runnable task) {
-        if (sender.loopState() == this) {
-            task.run();
-        } else {
-            enqueue(sender, data, 0, task, false);
-        }
+        handOff(sender, data, 1, task, false);
     }
 
-    /** Like {@link #tryRun}, but queues the task even if the sender uses this event loop. */
-    public boolean tryEnqueue(FlowControlled sender, HeapSized data, Runnable task) {
-        return enqueue(sender, data, 0, task, true);
+    /** Like {@link #tryRun}, but also stays behind the queued tasks of other senders. */
+    public boolean tryEnqueue(FlowControlled sender, HeapSized data, int receivers, Runnable task) {
+        return enqueue(sender, data, receivers, task, true, false);
+    }
+
+    private boolean handOff(
+            FlowControlled sender,
+            HeapSized data,
+            int receivers,
+            Runnable task,
+            boolean isRefusable) {
+        if (runsInline(sender)) {
+            incrementalTasks.runInTurn(sender.realm(), task);
+            return true;
+        }
+        return enqueue(sender, data, receivers, task, isRefusable, sender.loopState() == this);
     }
 
     /**
-     * Like {@link #tryEnqueue}, for a task that sends a message to several sessions. Each counts
-     * towards the backlog, which thereby also limits how long the loop is busy with it.
+     * @param skipsLoopQueue whether the task joins the realm's waiting tasks at once, because the
+     *     sender's next task could otherwise run inline and overtake it
      */
-    public boolean tryEnqueue(FlowControlled sender, HeapSized data, int receivers, Runnable task) {
-        return enqueue(sender, data, receivers - 1, task, true);
-    }
-
     private boolean enqueue(
             FlowControlled sender,
             HeapSized data,
-            int moreReceivers,
+            int receivers,
             Runnable task,
-            boolean isRefusable) {
+            boolean isRefusable,
+            boolean skipsLoopQueue) {
+        Uri realm = sender.realm();
         long dataBytes = data.heapSize();
-        long weight = dataBytes + HandOffMemory.TASK_BYTES + moreReceivers * RECEIVER_WEIGHT;
-        if (backlog.addAndGet(weight) > maxBacklogBytes) {
+        long weight = dataBytes + HandOffMemory.TASK_BYTES + (receivers - 1) * RECEIVER_WEIGHT;
+        Runnable release;
+        if (tryAddToBacklog(realm, weight)) {
+            release = () -> backlog.addAndGet(-weight);
+        } else {
             HandOffMemory memory = sender.handOffMemory();
             if (!memory.acquire(data, dataBytes, isRefusable)) {
-                backlog.addAndGet(-weight);
                 return false;
             }
             FlowControlled paused = memory.isNearLimit() ? sender.input() : sender;
             paused.pause();
-            loop.execute(
+            release =
                     () -> {
                         memory.release(data);
                         paused.resumeLater();
-                    });
+                    };
         }
-        loop.execute(
+        Runnable queued =
                 () -> {
-                    backlog.addAndGet(-weight);
+                    release.run();
                     task.run();
-                });
+                };
+        if (skipsLoopQueue) {
+            orderedTasks.run(realm, weight, queued);
+        } else {
+            loop.execute(() -> orderedTasks.run(realm, weight, queued));
+        }
+        return true;
+    }
+
+    /** A realm that waits for its turn must leave room, or it would pause the senders of others. */
+    private boolean tryAddToBacklog(Uri realm, long weight) {
+        long limit = maxBacklogBytes;
+        if (orderedTasks.waitingWeight(realm) > limit / REALM_BACKLOG_DIVISOR) {
+            return false;
+        }
+        if (backlog.addAndGet(weight) > limit) {
+            backlog.addAndGet(-weight);
+            return false;
+        }
         return true;
     }
 

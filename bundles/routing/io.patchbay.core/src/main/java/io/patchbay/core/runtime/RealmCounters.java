@@ -10,7 +10,7 @@ public final class RealmCounters {
     public final LongAdder publications = new LongAdder();
     public final LongAdder denials = new LongAdder();
 
-    /** The time of the realm's long tasks on all event loops. */
+    /** The time that the realm has used on all event loops. */
     public final LongAdder taskNanos = new LongAdder();
 
     private final List<String> resultLabels;

@@ -14,6 +14,7 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.SessionCounters;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.log.LogFields;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
@@ -44,6 +45,9 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** The number of subscriptions, registrations or calls that are released without batching. */
     private static final int MAX_INLINE_CLEANUP = 1000;
+
+    /** The same if the realm has to wait for its turn, as when many sessions end at once. */
+    private static final int MIN_INLINE_CLEANUP = 10;
 
     /** The size of a reference to an earlier ticket or grant, without its key. */
     private static final int PREDECESSOR_BYTES = 256;
@@ -238,6 +242,11 @@ public final class RouterSession implements Session, FlowControlled {
 
     public SessionOutput output() {
         return output;
+    }
+
+    /** Queues a task on this session's event loop; see {@link LoopState#execute}. Thread-safe. */
+    public void execute(Runnable task) {
+        loopState.execute(realm(), task);
     }
 
     /** Runs a task of another session on this session's event loop; see {@link LoopState#run}. */
@@ -467,13 +476,13 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Releases the entries, in batches if there are enough to block the event loop. */
     public <T> void releaseAll(LongMap<T> entries, Consumer<T> cleanup) {
-        if (entries.size() <= MAX_INLINE_CLEANUP) {
-            entries.drain(cleanup);
-            return;
+        IncrementalTaskQueue tasks = loopState.incrementalTasks();
+        if (entries.size()
+                <= (tasks.mayRunNow(realm()) ? MAX_INLINE_CLEANUP : MIN_INLINE_CLEANUP)) {
+            tasks.runInTurn(realm(), () -> entries.drain(cleanup));
+        } else {
+            tasks.forEach(realm(), entries.removeAll(), cleanup, memory.account().retain());
         }
-        loopState
-                .incrementalTasks()
-                .forEach(realm(), entries.removeAll(), cleanup, memory.account().retain());
     }
 
     /** Runs a close listener, catching exceptions so that the remaining listeners still run. */

@@ -15,7 +15,6 @@ import io.patchbay.spi.transport.BatchReader;
 import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.spi.transport.Subprotocol;
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
@@ -318,7 +317,7 @@ final class HttpWampConnection implements SharingConnection {
     private void awaitTurn() {
         if (!deliveryScheduled) {
             deliveryScheduled = true;
-            loop.longTasks()
+            loop.incrementalTasks()
                     .add(
                             realm,
                             () -> {
@@ -330,10 +329,17 @@ final class HttpWampConnection implements SharingConnection {
 
     private void deliver() {
         deliveryScheduled = false;
+        if (loop.incrementalTasks().mayRunNow(realm)) {
+            loop.incrementalTasks().runInTurn(realm, this::deliverInTurn);
+        } else {
+            awaitTurn();
+        }
+    }
+
+    private void deliverInTurn() {
         int remainingBytes = MAX_BYTES_PER_ITERATION;
-        long start = loop.nanoTime();
         while (reading && closeReason == null && handler != null && !sendRequests.isEmpty()) {
-            if (loop.nanoTime() - start > IncrementalTaskQueue.TIME_SLICE_NANOS && trusted) {
+            if (loop.incrementalTasks().isTurnOver()) {
                 awaitTurn();
                 return;
             }

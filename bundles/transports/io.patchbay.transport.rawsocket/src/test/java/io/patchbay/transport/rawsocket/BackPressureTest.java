@@ -3,8 +3,10 @@ package io.patchbay.transport.rawsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.epoll.Epoll;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.net.NettyConnection;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.RecordingAcceptor;
@@ -107,6 +109,39 @@ class BackPressureTest {
 
         assertThat(order.indexOf(-1)).as("the timer").isBetween(1, count / 2);
         assertThat(order).filteredOn(it -> it >= 0).hasSize(count).isSorted();
+    }
+
+    @Test
+    void deliversInputThatBackPressureHeldWhenThePeerClosed() throws Exception {
+        int count = 50;
+        var received = new CopyOnWriteArrayList<Integer>();
+        router.onMessage(
+                (peer, message) -> {
+                    received.add((int) message[0]);
+                    peer.connection().setReading(received.size() > 1);
+                });
+        var frames = new ByteArrayOutputStream();
+        for (int i = 0; i < count; i++) {
+            frames.write(RawClient.frame(1, new byte[] {(byte) i}));
+        }
+        RecordingConnectionHandler peer;
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            peer = router.nextHandler();
+            client.write(frames.toByteArray());
+            await().until(() -> received.size() == 1);
+        }
+        if (Epoll.isAvailable()) { // the other transports do not notice the close while paused
+            await().until(() -> !peer.onLoop(it -> ((NettyConnection) it).channel().isActive()));
+        }
+
+        peer.onLoop(
+                connection -> {
+                    connection.setReading(true);
+                    return true;
+                });
+        peer.awaitClosed();
+
+        assertThat(received).hasSize(count).isSorted();
     }
 
     @Test

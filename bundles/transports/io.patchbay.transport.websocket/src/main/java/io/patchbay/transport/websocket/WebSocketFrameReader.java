@@ -58,6 +58,11 @@ final class WebSocketFrameReader extends FrameHandler {
         return super.inputCapacity() + assembler.capacity();
     }
 
+    @Override
+    protected boolean hasUndeliveredInput() {
+        return hasBacklog || assembler.hasBacklog();
+    }
+
     /** Processes buffered input. Returns whether no complete frame remains. */
     boolean drainBacklog() {
         if (!assembler.drainBacklog()) {
@@ -96,7 +101,8 @@ final class WebSocketFrameReader extends FrameHandler {
     /** Buffers input while reading is paused or earlier input is still queued. */
     private void addToBacklog(ByteBuf in) {
         hasBacklog = true;
-        if (bufferedBytes + in.readableBytes() - settings.frameLimitBytes() > MAX_BACKLOG_BYTES) {
+        long limit = (long) settings.frameLimitBytes() + MAX_BACKLOG_BYTES;
+        if (!mayBuffer((long) bufferedBytes + in.readableBytes(), limit)) {
             in.skipBytes(in.readableBytes());
             connection.abort();
         } else {

@@ -1,0 +1,88 @@
+package io.patchbay.core.runtime;
+
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.wamp.Uri;
+
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Runs the short tasks of each realm on one event loop in the order of their arrival. They run at
+ * once while the realm has time left, and otherwise wait for its turn in the {@link
+ * IncrementalTaskQueue}, so that the tasks of other realms can overtake them. Confined to the event
+ * loop unless noted otherwise.
+ */
+final class OrderedTasks {
+    private record Task(Runnable action, long weight) {}
+
+    private final IncrementalTaskQueue turns;
+
+    /** The realms that have a waiting task. */
+    private final Map<Uri, Waiting> waiting = new ConcurrentHashMap<>();
+
+    OrderedTasks(IncrementalTaskQueue turns) {
+        this.turns = turns;
+    }
+
+    /** Returns whether a task of the realm would run without waiting. */
+    boolean mayRunNow(Uri realm) {
+        return !waiting.containsKey(realm) && turns.mayRunNow(realm);
+    }
+
+    /** Returns the total weight of a realm's waiting tasks. Thread-safe. */
+    long waitingWeight(Uri realm) {
+        Waiting tasks = waiting.get(realm);
+        return tasks == null ? 0 : tasks.weight;
+    }
+
+    /** Runs a task now, or after the realm's waiting ones. */
+    void run(Uri realm, long weight, Runnable task) {
+        if (mayRunNow(realm)) {
+            turns.runInTurn(realm, task);
+            return;
+        }
+        Waiting tasks = waiting.get(realm);
+        if (tasks == null) {
+            tasks = new Waiting(realm);
+            waiting.put(realm, tasks);
+            turns.add(realm, tasks::takeTurn);
+        }
+        tasks.add(new Task(task, weight));
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes
+    private final class Waiting {
+        private final Uri realm;
+        private final Queue<Task> tasks = new ArrayDeque<>();
+        private volatile long weight;
+
+        Waiting(Uri realm) {
+            this.realm = realm;
+        }
+
+        void add(Task task) {
+            tasks.add(task);
+            weight += task.weight;
+        }
+
+        /** Adds a new step each time, because one that throws would not be repeated. */
+        boolean takeTurn() {
+            try {
+                do {
+                    Task task = tasks.remove();
+                    weight -= task.weight;
+                    task.action.run();
+                } while (!tasks.isEmpty() && !turns.isTurnOver());
+            } finally {
+                if (tasks.isEmpty()) {
+                    waiting.remove(realm);
+                } else {
+                    turns.add(realm, this::takeTurn);
+                }
+            }
+            return false;
+        }
+    }
+}
