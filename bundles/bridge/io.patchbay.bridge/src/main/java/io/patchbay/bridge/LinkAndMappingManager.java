@@ -300,10 +300,35 @@ final class LinkAndMappingManager implements AutoCloseable {
         appliedMappings.forEach(spec -> used.add(context.data().idOf(spec)));
         mappings.values().forEach(mapping -> used.add(mapping.dataId));
         releaser.releases().forEach(release -> used.add(release.dataId));
-        context.data().catalog().ids(false).stream()
-                .filter(id -> startErrors.containsKey(SpecNames.mappingOf(id)))
-                .forEach(used::add);
+        List<String> unstarted =
+                context.data().catalog().ids(false).stream()
+                        .filter(id -> startErrors.containsKey(SpecNames.mappingOf(id)))
+                        .toList();
+        used.addAll(unstarted);
+        // First, because the node answers the queries of new nodes from its first sweep on.
+        updateRequiredQueues(unstarted);
         context.data().sweep(used);
+    }
+
+    /**
+     * Tells the replication which journals may have events, because it only sees the open ones.
+     *
+     * @param unstarted the IDs of the data of the mappings that do not run
+     */
+    private void updateRequiredQueues(List<String> unstarted) {
+        var queues = new HashSet<>(unstarted);
+        var deadLetters = new HashSet<>(unstarted);
+        for (RunningMapping mapping : mappings.values()) {
+            deadLetters.add(mapping.dataId);
+            if (hasDurableQueue(mapping) || formerQueueErrors.containsKey(mapping.spec().name())) {
+                queues.add(mapping.dataId);
+            }
+        }
+        context.data().setRequiredQueues(queues, deadLetters);
+    }
+
+    private static boolean hasDurableQueue(RunningMapping mapping) {
+        return mapping instanceof OutboundMapping && mapping.spec().delivery().isAtLeastOnce();
     }
 
     private static boolean hasStaleData(RunningMapping mapping) {
@@ -570,7 +595,7 @@ final class LinkAndMappingManager implements AutoCloseable {
             started.start();
             startErrors.remove(spec.name());
             unstartedStats.remove(spec.name());
-            if (subscription == null || !spec.delivery().isAtLeastOnce()) {
+            if (!hasDurableQueue(started)) {
                 checkFormerQueue(started);
             }
         } catch (IOException | RuntimeException | StackOverflowError | LinkageError e) {

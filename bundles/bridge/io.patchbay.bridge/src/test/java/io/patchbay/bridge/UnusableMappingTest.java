@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -142,6 +143,7 @@ class UnusableMappingTest {
 
         assertThat(realm.publish(TOPIC, 2)).isCompletedExceptionally();
         assertFailingWithAttachedData("failed to start");
+        assertClosedQueueIsAwaited();
 
         Files.delete(deadLetters);
         Files.move(moved, deadLetters);
@@ -158,6 +160,7 @@ class UnusableMappingTest {
         addConnector();
 
         assertFailingWithAttachedData("its topic is unknown");
+        assertClosedQueueIsAwaited();
         assertDeliveredAfterRepair("1");
     }
 
@@ -201,6 +204,38 @@ class UnusableMappingTest {
                             assertThat(status.get("error")).asString().contains(error);
                             assertThat(NodeHealth.problems()).asString().containsAnyOf(NAME, "erp");
                         });
+    }
+
+    @Test
+    void formerQueueIsAwaitedOnlyWhileItHasEvents() {
+        String atMostOnce = MAPPING.replace("at_least", "at_most");
+        startWithQueuedEvent();
+        put(MAPPINGS, NAME, atMostOnce);
+        reconcile();
+        assertThat(closedQueueBytes()).isPositive();
+
+        addConnector();
+        assertDeliveredAfterRepair("1");
+        await().until(() -> component.bridges().mapping(NAME).get().queueDepth().size() == 0);
+        put(MAPPINGS, NAME, atMostOnce);
+        reconcile();
+
+        assertThat(closedQueueBytes()).isZero();
+    }
+
+    /** Returns what a new node would wait for. */
+    private long closedQueueBytes() {
+        component.bridges().sweepData();
+        return component.bridges().context().replicator().closedQueueBytes();
+    }
+
+    private void assertClosedQueueIsAwaited() {
+        assertThat(closedQueueBytes()).isGreaterThan(1);
+        await().until(component.controller()::hasAllLinks);
+        assertThat(component.handOver(Set.of("n2")).toCompletableFuture().join())
+                .singleElement()
+                .asString()
+                .contains(DATA_ID, "is not open", "patchbay cluster problems");
     }
 
     private void assertDeliveredAfterRepair(String... payloads) {

@@ -47,8 +47,13 @@ record QueueFollower(
                 throws IOException;
     }
 
-    /** Returns the size of the replicas that may be the only copy, and prepares their failover. */
-    long onBacklogQuery(BacklogQuery query) {
+    /**
+     * Returns the size of the replicas that may be the only copy, and prepares their failover.
+     *
+     * @param required the names of the queues whose replicas count even if no local queue is open
+     *     to take them over
+     */
+    long onBacklogQuery(BacklogQuery query, Set<String> required) {
         long bytes = 0;
         for (QueueReplica replica : replicas.all()) {
             String leader = replica.queue.node();
@@ -57,7 +62,8 @@ record QueueFollower(
             boolean isFollowing = isPresent && !replica.isOrphan && fetcherOf(replica) != null;
             if (!isFollowing
                     && (isPresent || canFailOver(replica))
-                    && failoverTargets.apply(replica.queue.name()).isPresent()) {
+                    && (required.contains(replica.queue.name())
+                            || failoverTargets.apply(replica.queue.name()).isPresent())) {
                 bytes += replica.bytes();
             }
         }

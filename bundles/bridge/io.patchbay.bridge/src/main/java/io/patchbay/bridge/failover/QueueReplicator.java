@@ -13,6 +13,7 @@ import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.OutboxReplica;
+import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.queue.ReplicatedQueue;
@@ -30,9 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +90,9 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
 
     /** Mappings whose replicas could not be written on this node. Confined to the loop. */
     private final Set<String> failedMappings = new HashSet<>();
+
+    /** The directories of the queues that must have a second copy, open or not, by queue name. */
+    private volatile Map<String, Path> requiredQueues = Map.of();
 
     /** The replication of an open local queue. Thread-safe. */
     public final class ReplicationHandle implements AutoCloseable {
@@ -183,6 +189,39 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
 
     public void disconnect(Cluster cluster) {
         peers.disconnect(cluster);
+    }
+
+    /**
+     * Sets the journals that must have a second copy before a new node is ready. Only open ones are
+     * copied, so a new node waits for the others, such as those of a mapping that fails to start.
+     *
+     * @param queues the directories of the queues, by the ID of the mapping's data
+     * @param deadLetters the directories of the dead letters, likewise
+     */
+    public void setRequiredQueues(Map<String, Path> queues, Map<String, Path> deadLetters) {
+        var byName = new HashMap<>(queues);
+        deadLetters.forEach((id, directory) -> byName.put(id + QueueId.DEAD_LETTERS, directory));
+        requiredQueues = byName;
+    }
+
+    /**
+     * Returns the size of the {@linkplain #setRequiredQueues required} queues that are not open.
+     * Includes sent events that are still in their files. Blocks on the disk.
+     */
+    public long closedQueueBytes() {
+        return requiredQueues.entrySet().stream()
+                .filter(queue -> !localQueues.containsKey(queue.getKey()))
+                .mapToLong(queue -> sizeOfClosedQueue(queue.getValue()))
+                .sum();
+    }
+
+    private static long sizeOfClosedQueue(Path directory) {
+        try {
+            return QueueJournal.segmentBytes(directory);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("Failed to measure {}", directory, e);
+            return 1; // must not pass for an empty queue
+        }
     }
 
     /** Starts replicating and verifying a mapping's queue. */
@@ -370,7 +409,10 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     }
 
     private Backlog backlog(BacklogQuery query) {
-        long bytes = follower.onBacklogQuery(query);
+        // A node that only restarts replaces no copy, so it need not wait for a mapping's repair.
+        Set<String> required = query.isNew() ? requiredQueues.keySet() : Set.of();
+        long bytes =
+                follower.onBacklogQuery(query, required) + (query.isNew() ? closedQueueBytes() : 0);
         for (ReplicationHandle queue : localQueues.values()) {
             bytes += queue.leader.backlogBytes(query.nodes());
         }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
  */
 public final class MappingData {
     private final LocalSessions sessions;
+    private final Layout layout;
     private final DataCatalog catalog;
 
     /** The last key of each mapping, which it keeps while its realm is missing. */
@@ -66,12 +68,10 @@ public final class MappingData {
     public MappingData(
             Path directory, Path catalogFile, LocalSessions sessions, QueueReplicator replicator) {
         this.sessions = sessions;
+        this.layout = new Layout(directory, replicator);
         this.catalog =
                 new DataCatalog(
-                        replicator.lifecycle(),
-                        catalogFile,
-                        new Layout(directory, replicator),
-                        InstantSource.system());
+                        replicator.lifecycle(), catalogFile, layout, InstantSource.system());
     }
 
     public DataCatalog catalog() {
@@ -125,6 +125,24 @@ public final class MappingData {
         keys.put(baseKey(spec), DataCatalog.keyOf(id));
         catalog.attach(id, spec.realm(), spec.name());
         return id;
+    }
+
+    /** See {@link QueueReplicator#setRequiredQueues}. Takes the IDs of the data. */
+    public void setRequiredQueues(Set<String> queues, Set<String> deadLetters) {
+        layout.replicator.setRequiredQueues(
+                directoriesOf(queues, DataOwner.Kind.QUEUE),
+                directoriesOf(deadLetters, DataOwner.Kind.DEAD_LETTERS));
+    }
+
+    private Map<String, Path> directoriesOf(Set<String> ids, DataOwner.Kind kind) {
+        var directories = new HashMap<String, Path>();
+        for (String id : ids) {
+            Path directory = layout.directoriesOf(id).get(kind);
+            if (directory != null) {
+                directories.put(id, directory);
+            }
+        }
+        return directories;
     }
 
     /** See {@link DataCatalog#sweep}. */

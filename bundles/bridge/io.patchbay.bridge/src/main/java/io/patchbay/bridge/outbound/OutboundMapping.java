@@ -179,7 +179,10 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     @Override
     public Optional<String> describeUnmovable() {
-        return outbox == null ? Optional.of("its queue is not open") : super.describeUnmovable();
+        return outbox == null
+                ? Optional.of(
+                        "its queue is not open; if this lasts, remove the cause that 'patchbay cluster problems' shows")
+                : super.describeUnmovable();
     }
 
     @Override

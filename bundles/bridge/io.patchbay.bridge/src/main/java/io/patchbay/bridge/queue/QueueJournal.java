@@ -345,6 +345,15 @@ public final class QueueJournal implements AutoCloseable {
         Files.deleteIfExists(deleted);
     }
 
+    /** Returns the size of the segments in a directory, without opening its journal. */
+    public static long segmentBytes(Path directory) throws IOException {
+        long bytes = 0;
+        for (Path file : list(directory)) {
+            bytes += file.toString().endsWith(".log") ? Files.size(file) : 0;
+        }
+        return bytes;
+    }
+
     private static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.toList();

@@ -309,6 +309,43 @@ class QueueDurabilityTest {
         assertThat(node("n2").replicationStatus().replicaBytes().get("n1")).isPositive();
     }
 
+    /** Node n1 has the queue, and n2 its copy. */
+    @ParameterizedTest
+    @CsvSource({"n1,n2", "n2,n1"})
+    void replacementWaitsForMappingThatFailsToStartOnOtherNode(String failing, String replaced)
+            throws IOException {
+        cluster.kill(replaced);
+        cluster.wipeDisk(replaced);
+        cluster.kill(failing);
+        cluster.startWithFailingMapping(failing);
+        QueueReplicator replacement = cluster.start(replaced).replicator();
+
+        assertStaysUnready(replacement, 80);
+        assertThat(replacement.unmetCondition().orElseThrow())
+                .contains("not being copied from " + failing, "patchbay cluster problems");
+
+        node(failing).loadMappings();
+        awaitReady(replaced);
+        cluster.kill(failing);
+        cluster.removed.add(failing);
+        cluster.advanceSeconds(2);
+
+        assertThat(drain(replaced)).containsExactly("a", "b");
+        assertThat(cluster.received).isEqualTo(EVENTS);
+    }
+
+    @Test
+    void restartDoesNotWaitForMappingThatFailsToStart() throws IOException {
+        cluster.kill("n1");
+        cluster.kill("n2");
+
+        cluster.startWithFailingMapping("n1");
+        cluster.startWithFailingMapping("n2");
+
+        awaitReady("n1");
+        awaitReady("n2");
+    }
+
     @Test
     void replacementWaitsWhileItsClusterBundleIsReplaced() throws IOException {
         QueueReplicator replacement = replaceWhileSourceIsDown();
@@ -431,7 +468,7 @@ class QueueDurabilityTest {
     @Test
     void detachedCopyDoesNotKeepNewNodeUnready() throws IOException {
         cluster.kill("n1");
-        node("n2").replication().close();
+        node("n2").detach();
 
         cluster.start("n3");
 

@@ -87,6 +87,7 @@ final class SimulatedCluster {
         private final DataCatalog catalog;
         final DurableOutbox outbox;
         private QueueReplicator.ReplicationHandle replication;
+        private boolean isMappingRunning;
         private boolean isFull;
         boolean isHalfFull;
         final DeadLetterQueue deadLetters;
@@ -119,7 +120,26 @@ final class SimulatedCluster {
         void loadMappings() {
             replication = replicator.replicate(MAPPING, outbox, this::takeOver);
             replicator.replicate(MAPPING, deadLetters);
+            isMappingRunning = true;
+            sweep();
+        }
+
+        private void sweep() {
+            Path nodeDirectory = directory.resolve(self.name());
+            replicator.setRequiredQueues(
+                    Map.of(MAPPING, nodeDirectory.resolve("queue")),
+                    Map.of(MAPPING, nodeDirectory.resolve("dead-letters")));
             catalog.sweep(Set.of(MAPPING), 0);
+        }
+
+        boolean isMappingRunning() {
+            return isMappingRunning;
+        }
+
+        /** Removes the mapping's queue, but keeps the files. */
+        void detach() {
+            replication.close();
+            replicator.setRequiredQueues(Map.of(), Map.of());
         }
 
         private CompletableFuture<Void> takeOver(List<QueuedEvent> events, boolean isUrgent) {
@@ -248,6 +268,13 @@ final class SimulatedCluster {
     /** Like {@link #start}, but the channels open before {@link Member#loadMappings}. */
     Member startWithoutMappings(String name) throws IOException {
         return join(new Member(name));
+    }
+
+    /** Like {@link #start}, but the mapping fails to start until {@link Member#loadMappings}. */
+    Member startWithFailingMapping(String name) throws IOException {
+        var member = new Member(name);
+        member.sweep();
+        return join(member);
     }
 
     private Member join(Member member) {

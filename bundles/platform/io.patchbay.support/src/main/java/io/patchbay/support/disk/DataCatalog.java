@@ -422,7 +422,8 @@ public final class DataCatalog implements AutoCloseable {
                                     ? "%s is detached; restore its owner on this node, or give up its %d bytes with 'patchbay detached purge %s'"
                                             .formatted(
                                                     describe(id, entry), entry.bytes, qualify(id))
-                                    : describe(id, entry) + " is not open");
+                                    : describe(id, entry)
+                                            + " is not open; if this lasts, remove the cause that 'patchbay cluster problems' shows");
                 });
         return descriptions;
     }
