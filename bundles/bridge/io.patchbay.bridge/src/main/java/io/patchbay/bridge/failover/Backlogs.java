@@ -27,6 +27,9 @@ final class Backlogs {
     private final QueuePeers peers;
     private final Map<String, Backlog> byNode = new HashMap<>();
 
+    /** The size in each node's last answer, which is kept when the node becomes unreachable. */
+    private final Map<String, Long> lastBytes = new HashMap<>();
+
     /** Since when each reachable node has had no channel. */
     private final Map<String, Long> withoutChannelNanos = new HashMap<>();
 
@@ -39,11 +42,13 @@ final class Backlogs {
 
     synchronized void put(String node, Backlog backlog) {
         byNode.put(node, backlog);
+        lastBytes.put(node, backlog.bytes());
     }
 
     /** Forgets the answers, which say nothing about a later wait. */
     synchronized void clear() {
         byNode.clear();
+        lastBytes.clear();
         withoutChannelNanos.clear();
         leastBytes = Long.MAX_VALUE;
         progressNanos = null;
@@ -69,7 +74,10 @@ final class Backlogs {
                         node ->
                                 alive.contains(node)
                                         ? copyOf(node, idle, now)
-                                        : new MemberCopy(node, Status.UNREACHABLE))
+                                        : new MemberCopy(
+                                                node,
+                                                Status.UNREACHABLE,
+                                                lastBytes.getOrDefault(node, 0L)))
                 .toList();
     }
 

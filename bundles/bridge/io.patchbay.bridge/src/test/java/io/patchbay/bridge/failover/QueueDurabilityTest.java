@@ -335,6 +335,25 @@ class QueueDurabilityTest {
     }
 
     @Test
+    void adviceToForgetMemberStatesWhatItLastReported() throws IOException {
+        cluster.start("n3");
+        awaitReady("n3");
+        List.of("n2", "n3").forEach(cluster::kill);
+        cluster.wipeDisk("n2");
+        byte[] record = new byte[3 << 20];
+        node("n1").outbox.files().journal().append(record, record.length);
+        node("n1").outbox.files().journal().commit();
+        QueueReplicator replacement = cluster.startWithFailingMapping("n2").replicator();
+        assertStaysUnready(replacement, 2);
+
+        cluster.kill("n1");
+        assertStaysUnready(replacement, 2);
+
+        assertThat(replacement.unmetCondition().orElseThrow())
+                .contains("cluster forget n1", "n1 had 4 MiB left to copy", "unknown for n3");
+    }
+
+    @Test
     void restartDoesNotWaitForMappingThatFailsToStart() throws IOException {
         cluster.kill("n1");
         cluster.kill("n2");

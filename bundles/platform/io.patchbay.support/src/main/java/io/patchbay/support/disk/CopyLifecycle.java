@@ -11,6 +11,7 @@ import io.patchbay.support.health.ProblemReporter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -288,15 +289,34 @@ public final class CopyLifecycle implements AutoCloseable {
         if (unreachable.isEmpty()) {
             return Optional.empty();
         }
-        long lost = maxRemainingBytes(unreachable);
         return Optional.of(
-                "waiting for %s, as no reachable node has a complete copy; start one that has it, or else remove each with a command like 'patchbay cluster forget %s', which gives up all events that are only on its disk%s"
+                "waiting for %s, as no reachable node has a complete copy; start one that has it, or else remove each with a command like 'patchbay cluster forget %s', which gives up all events that are only on its disk; %s"
                         .formatted(
                                 namesOf(unreachable),
                                 unreachable.getFirst().node(),
-                                lost > 0
-                                        ? ", about " + mebibytes(lost)
-                                        : "; no reachable node knows how many these are"));
+                                describeLoss(unreachable)));
+    }
+
+    /** Lists each member by itself, because they can have the same events or different ones. */
+    private static String describeLoss(List<MemberCopy> unreachable) {
+        var parts = new ArrayList<String>();
+        String known =
+                unreachable.stream()
+                        .filter(member -> member.remainingBytes() > 0)
+                        .map(member -> member.node() + " had " + mebibytes(member.remainingBytes()))
+                        .collect(Collectors.joining(", "));
+        if (!known.isEmpty()) {
+            parts.add(
+                    "when last reached, "
+                            + known
+                            + " left to copy, not counting later events or those that were copied only to another unreachable node");
+        }
+        List<MemberCopy> unknown =
+                unreachable.stream().filter(member -> member.remainingBytes() == 0).toList();
+        if (!unknown.isEmpty()) {
+            parts.add("the amount is unknown for " + namesOf(unknown));
+        }
+        return String.join("; ", parts);
     }
 
     private static List<MemberCopy> find(List<MemberCopy> members, Status status) {

@@ -4,7 +4,8 @@ package io.patchbay.support.disk;
  * What a replication protocol knows of another member's copy of some data.
  *
  * @param node the name of the member
- * @param remainingBytes how much of that copy this node is known to lack, or 0
+ * @param remainingBytes how much of that copy this node is known to lack, or 0; for an unreachable
+ *     member, as of its last report
  */
 public record MemberCopy(String node, Status status, long remainingBytes) {
     /** How this node's copy relates to that of the member. */
