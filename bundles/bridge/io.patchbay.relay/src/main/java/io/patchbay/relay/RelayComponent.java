@@ -11,6 +11,7 @@ import io.patchbay.relay.link.RelayCounters;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.session.RawSessions;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.transport.ClientTransport;
@@ -38,6 +39,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -49,8 +51,8 @@ import java.util.concurrent.RejectedExecutionException;
         name = RelayComponent.PID,
         configurationPid = RelayComponent.PID,
         immediate = true,
-        service = {ManagementProcedures.class, MetricSource.class})
-public final class RelayComponent implements ManagementProcedures, MetricSource {
+        service = {ManagementProcedures.class, MetricSource.class, DataHolder.class})
+public final class RelayComponent implements ManagementProcedures, MetricSource, DataHolder {
     static final String PID = "io.patchbay.relay";
     static final String FILE = PID + ".cfg";
 
@@ -173,6 +175,26 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
     @Override
     public Collection<ManagementProcedure> procedures() {
         return procedures.procedures();
+    }
+
+    @Override
+    public DataHolder.Kind kind() {
+        return DataHolder.Kind.RELAYS;
+    }
+
+    /** A leaving node stops its relays at once, so waiting in the handover would be too late. */
+    @Override
+    public Optional<String> refusalToLeave() {
+        return describeBuffered().stream().findFirst();
+    }
+
+    @Override
+    public CompletionStage<List<String>> handOver(Set<String> remaining) {
+        return CompletableFuture.completedStage(describeBuffered());
+    }
+
+    private List<String> describeBuffered() {
+        return relays.links().stream().flatMap(link -> link.describeBuffered().stream()).toList();
     }
 
     @Override

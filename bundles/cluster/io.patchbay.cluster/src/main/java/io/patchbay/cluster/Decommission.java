@@ -57,9 +57,12 @@ final class Decommission implements AutoCloseable {
 
     private static final int MAX_REASONS = 20;
 
-    /** The kinds of optional bundles. Each has a {@link DataCatalog} of the same name. */
+    /**
+     * The kinds of optional bundles. Those with data on disk have a {@link DataCatalog} of the same
+     * name.
+     */
     private static final Set<DataHolder.Kind> OPTIONAL =
-            Set.of(DataHolder.Kind.BRIDGE, DataHolder.Kind.HISTORY);
+            Set.of(DataHolder.Kind.RELAYS, DataHolder.Kind.BRIDGE, DataHolder.Kind.HISTORY);
 
     enum State {
         MEMBER,
@@ -134,7 +137,8 @@ final class Decommission implements AutoCloseable {
         Optional<String> refusal =
                 checkMembership()
                         .or(() -> checkEnoughRemain(remaining(peers)))
-                        .or(() -> describeUnreachable(peers).stream().findFirst());
+                        .or(() -> describeUnreachable(peers).stream().findFirst())
+                        .or(this::checkHolders);
         if (refusal.isPresent()) {
             throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
@@ -143,6 +147,10 @@ final class Decommission implements AutoCloseable {
         change(State.LEAVING, List.of());
         LOG.info("Cluster: decommissioning this node");
         resume();
+    }
+
+    private Optional<String> checkHolders() {
+        return holders.stream().flatMap(holder -> holder.refusalToLeave().stream()).findFirst();
     }
 
     /** Idempotent. Throws {@link WampException} if it is too late. */

@@ -184,6 +184,45 @@ class DecommissionTest {
     }
 
     @Test
+    void doesNotAnnounceLeavingWhileHolderRefuses() {
+        var holder =
+                new DataHolder() {
+                    @Override
+                    public Kind kind() {
+                        return Kind.RELAYS;
+                    }
+
+                    @Override
+                    public Optional<String> refusalToLeave() {
+                        return Optional.of("3 buffered things");
+                    }
+
+                    @Override
+                    public CompletionStage<List<String>> handOver(Set<String> remaining) {
+                        throw new AssertionError();
+                    }
+                };
+        decommission.holders.add(holder);
+
+        assertRefused(decommission::start, "3 buffered things");
+        assertThat(decommission.state()).isEqualTo(Decommission.State.MEMBER);
+
+        decommission.holders.remove(holder);
+        decommission.start();
+        assertThat(decommission.state()).isEqualTo(Decommission.State.LEAVING);
+    }
+
+    @Test
+    void leavesWithoutRelayBundle() {
+        decommission.holders.removeIf(holder -> holder.kind() == DataHolder.Kind.RELAYS);
+
+        decommission.start();
+        decommission.step();
+
+        assertThat(node.resignation).isEqualTo(Resignation.PENDING);
+    }
+
+    @Test
     void refusesWithoutEnoughNodes() {
         node.reachable.clear();
         assertRefused(decommission::start, "n2 is unreachable");

@@ -10,7 +10,7 @@ import java.util.Queue;
 
 /**
  * A bounded FIFO buffer for messages sent while the remote connection is down. Confined to the
- * link's event loop.
+ * link's event loop, except for {@link #size}.
  */
 final class OfflineBuffer {
     /** The approximate memory used by a buffered message in addition to its fields. */
@@ -20,6 +20,7 @@ final class OfflineBuffer {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final MemoryAccount memory;
     private boolean isBuffering;
+    private volatile int size;
 
     OfflineBuffer(int limitBytes, MemoryBudget realm) {
         this.memory = realm.openUnsheddable("the buffer of a relay");
@@ -39,12 +40,18 @@ final class OfflineBuffer {
      * Buffers the task that sends a message, unless that exceeds the limit or the memory budget.
      */
     boolean offer(Message message, Runnable task) {
-        long size = message.heapSize() + MESSAGE_OVERHEAD_BYTES;
-        if (memory.bytes() + size > limitBytes || !memory.tryReserve(size, Use.TRAFFIC)) {
+        long bytes = message.heapSize() + MESSAGE_OVERHEAD_BYTES;
+        if (memory.bytes() + bytes > limitBytes || !memory.tryReserve(bytes, Use.TRAFFIC)) {
             return false;
         }
         tasks.add(task);
+        size = tasks.size();
         return true;
+    }
+
+    /** Returns the number of buffered messages. Thread-safe. */
+    int size() {
+        return size;
     }
 
     /** Runs the buffered tasks in order and stops buffering. */
@@ -59,6 +66,7 @@ final class OfflineBuffer {
     int clear() {
         int count = tasks.size();
         tasks.clear();
+        size = 0;
         memory.shrinkTo(0);
         isBuffering = false;
         return count;

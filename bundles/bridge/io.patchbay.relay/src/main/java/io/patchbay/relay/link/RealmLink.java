@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -453,6 +454,19 @@ public final class RealmLink {
     /** Returns the connection state. Thread-safe. */
     public State state() {
         return state;
+    }
+
+    /**
+     * Describes for operators the messages that stopping the link would discard, or returns empty
+     * if there are none. Thread-safe.
+     */
+    public Optional<String> describeBuffered() {
+        int count = offlineBuffer.size();
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "relay %s is disconnected and has buffered %d messages; restore its connection, or give them up by waiting for its outage.max_time of %d s, and try again"
+                                .formatted(name, count, relay.outage().maxTime().toSeconds()));
     }
 
     public RelayCounters counters() {

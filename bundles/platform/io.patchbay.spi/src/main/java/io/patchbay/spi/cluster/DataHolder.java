@@ -3,6 +3,7 @@ package io.patchbay.spi.cluster;
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ public interface DataHolder {
     /** What is handed over, in this order, because each kind can produce the later ones. */
     enum Kind {
         SESSIONS,
+        RELAYS,
         RETAINED_EVENTS,
         BRIDGE,
         HISTORY,
@@ -24,6 +26,16 @@ public interface DataHolder {
 
     /** Returns the kind, which no other service has. */
     Kind kind();
+
+    /**
+     * Returns why this node must not start to leave now, or empty. This is for data that cannot be
+     * handed over, and is lost as soon as the node's tasks move to other nodes. May block briefly.
+     *
+     * @return a description for operators of the data and the remedy
+     */
+    default Optional<String> refusalToLeave() {
+        return Optional.empty();
+    }
 
     /**
      * Continues the handover. Called about twice per second while the earlier kinds have nothing
