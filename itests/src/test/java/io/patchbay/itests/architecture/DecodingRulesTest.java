@@ -86,7 +86,7 @@ class DecodingRulesTest {
                 "BridgeSpecFile",
                 "BridgeSpecRepository",
                 "Checkpoints",
-                "DataCatalog",
+                "CatalogFile",
                 "DeployState",
                 "Feature",
                 "SourceLedger",

@@ -1,14 +1,9 @@
 package io.patchbay.support.disk;
 
-import io.patchbay.api.config.ConfigReader;
-import io.patchbay.json.InvalidJsonException;
-import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
-import io.patchbay.support.crypto.Hashes;
-import io.patchbay.support.health.ProblemKind;
-import io.patchbay.support.health.ProblemReporter;
+import io.patchbay.support.disk.Purges.Purge;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,18 +13,13 @@ import org.slf4j.event.Level;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitOption;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,10 +29,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Records which logs or queues a component has, and decides when their directories are deleted. It
@@ -59,6 +45,9 @@ import java.util.stream.Stream;
  * <p>Restoring a backup rolls the store back. The catalog therefore keeps its replicated records in
  * its file too, and stores them again if they are missing.
  *
+ * <p>This class makes the decisions. {@code CatalogFile} saves them, {@code DataDirectories} works
+ * on the directories, and {@code DetachedDataReporter} shows detached data to operators.
+ *
  * <p>Thread-safe. Unless noted otherwise, methods may block on the disk.
  */
 public final class DataCatalog implements AutoCloseable {
@@ -73,8 +62,6 @@ public final class DataCatalog implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataCatalog.class);
     private static final Set<DataCatalog> OPEN = ConcurrentHashMap.newKeySet();
-    private static final Pattern ID = Pattern.compile("([^~]+)(?:~([1-9][0-9]{0,8}))?");
-    private static final long SAVE_INTERVAL_MILLIS = Duration.ofMinutes(10).toMillis();
     private static final int SWEEPS_PER_INSPECTION = 10;
     private static final long PURGE_TIMEOUT_SECONDS = 20;
 
@@ -82,31 +69,23 @@ public final class DataCatalog implements AutoCloseable {
     private static final long PURGE_DELAY_MILLIS = 2000;
 
     private final String scope;
-    private final Path file;
-    private final Layout layout;
     private final InstantSource clock;
     private final CopyLifecycle lifecycle;
-    private final ProblemReporter problems = new ProblemReporter();
-    private final Map<String, Entry> entries = new TreeMap<>();
-    private final Map<String, Purge> purges = new ConcurrentHashMap<>();
+    private final Map<String, CatalogEntry> entries = new TreeMap<>();
+    private final Purges purges = new Purges();
+    private final CatalogFile file;
+    private final DataDirectories directories;
+    private final DetachedDataReporter reporter;
     private final Map<CompletableFuture<Void>, String> awaitedDeletions = new ConcurrentHashMap<>();
-    private volatile Map<String, Detached> detached = Map.of();
     private volatile @Nullable Store store;
     private Map<String, String> storedNotes = Map.of();
     private CompletableFuture<?> repair = CompletableFuture.allOf();
 
-    /** Open while detached data is charged to its budget. */
-    private @Nullable Disk disk;
-
     private long sweeps;
     private long lastSweepNanos;
-    private long unsavedMillis;
 
     /** For how long since the start inherited data has had no owner. */
     private long unclaimedMillis;
-
-    private boolean isChanged;
-    private boolean hasSaveFailed;
 
     /** Where a component keeps its data. Called with the lock of the catalog. */
     public interface Layout {
@@ -140,63 +119,6 @@ public final class DataCatalog implements AutoCloseable {
             boolean isPurged) {}
 
     /**
-     * The purges of a key.
-     *
-     * @param count the number in the current ID
-     * @param timeMillis the time of the latest purge of the earlier IDs
-     * @param detachedMillis the time of the latest purge of detached data, or 0
-     */
-    private record Purge(long count, long timeMillis, long detachedMillis) {
-        static final Purge NONE = new Purge(0, 0, 0);
-        private static final Pattern FORMAT =
-                Pattern.compile("([0-9]{1,9}) ([0-9]{1,18}) ([0-9]{1,18})");
-
-        static Purge parse(String text) {
-            Matcher fields = FORMAT.matcher(text);
-            return fields.matches()
-                    ? new Purge(
-                            Long.parseLong(fields.group(1)),
-                            Long.parseLong(fields.group(2)),
-                            Long.parseLong(fields.group(3)))
-                    : NONE;
-        }
-
-        String format() {
-            return count + " " + timeMillis + " " + detachedMillis;
-        }
-
-        Purge merge(Purge other) {
-            return new Purge(
-                    Math.max(count, other.count),
-                    Math.max(timeMillis, other.timeMillis),
-                    Math.max(detachedMillis, other.detachedMillis));
-        }
-    }
-
-    private static final class Entry {
-        /** The directories that are known to exist. */
-        final Set<DataOwner.Kind> kinds = EnumSet.noneOf(DataOwner.Kind.class);
-
-        String realm = "";
-        String owner;
-        String note = "";
-        long detachedMillis;
-
-        /** The latest purge of detached data that this node has learned of while using the data. */
-        long ignoredPurgeMillis;
-
-        /** The size while detached, or -1 until it is measured. */
-        long bytes = -1;
-
-        long writtenMillis;
-        boolean hasFailed;
-
-        Entry(String owner) {
-            this.owner = owner;
-        }
-    }
-
-    /**
      * Loads the catalog, adds the directories that it lacks, and reports those that have vanished.
      *
      * @param lifecycle a new one, which is closed with the catalog
@@ -205,42 +127,33 @@ public final class DataCatalog implements AutoCloseable {
     public DataCatalog(CopyLifecycle lifecycle, Path file, Layout layout, InstantSource clock) {
         this.scope = lifecycle.scope();
         this.lifecycle = lifecycle;
-        this.file = file;
-        this.layout = layout;
         this.clock = clock;
-        load();
-        layout.roots().forEach(this::discover);
-        entries.forEach(this::checkClosedDirectories);
+        this.file = new CatalogFile(file, entries, purges, lifecycle);
+        this.directories = new DataDirectories(layout, this.file::markChanged);
+        this.reporter = new DetachedDataReporter(scope, layout, purges, clock);
+        this.file.load();
+        directories.findIds().forEach(this::onDirectoryFound);
+        entries.values().forEach(this::checkClosedDirectories);
         save(); // before a vanished directory is created again, and passes for a complete one
         OPEN.add(this);
     }
 
-    private void discover(Path root) {
-        for (String id : Objects.requireNonNullElse(root.toFile().list(), new String[0])) {
-            if (ID.matcher(id).matches()
-                    && layout.directoriesOf(id).values().stream().anyMatch(Files::isDirectory)) {
-                if (entries.putIfAbsent(id, new Entry(id)) == null) {
-                    lifecycle.restoreUnlisted(id);
-                }
-                // Without a time, the purge deletes nothing.
-                learn(keyOf(id), new Purge(purgeCountOf(id), 0, 0));
-            }
+    private void onDirectoryFound(String id) {
+        if (entries.putIfAbsent(id, new CatalogEntry(id)) == null) {
+            lifecycle.restoreUnlisted(id);
         }
+        // Without a time, the purge deletes nothing.
+        learn(keyOf(id), new Purge(Purges.countOf(id), 0, 0));
     }
 
     /** Returns the key in an ID. */
     public static String keyOf(String id) {
-        return id.split("~", 2)[0];
-    }
-
-    private static long purgeCountOf(String id) {
-        return id.contains("~") ? Long.parseLong(id.substring(id.indexOf('~') + 1)) : 0;
+        return Purges.keyOf(id);
     }
 
     /** Returns the ID that the owner of a key must use. Does not block. */
     public String currentId(String key) {
-        long count = purges.getOrDefault(key, Purge.NONE).count;
-        return count == 0 ? key : key + "~" + count;
+        return purges.currentId(key);
     }
 
     /** Returns the IDs of the detached data, or of all other data. */
@@ -260,34 +173,34 @@ public final class DataCatalog implements AutoCloseable {
     public synchronized boolean attach(String id, String realm, String owner) {
         boolean wasDetached = isDetached(id);
         if (wasDetached) {
-            prepareReturn(id, Objects.requireNonNull(entries.get(id)));
+            prepareReturn(Objects.requireNonNull(entries.get(id)));
         }
-        Entry entry = entries.computeIfAbsent(id, Entry::new);
+        CatalogEntry entry = entries.computeIfAbsent(id, CatalogEntry::new);
         entry.realm = realm;
         entry.owner = owner;
         entry.detachedMillis = 0;
         entry.bytes = -1;
-        isChanged = true;
-        checkDirectories(id, entry);
+        file.markChanged();
+        directories.check(entry);
         lifecycle.onAttached(id, owner + " in realm " + realm);
         if (wasDetached) {
-            LOG.info("Attached {} again", describe(id, entry));
-            publish();
+            LOG.info("Attached {} again", entry.describe(scope));
+            reportDetached();
             save(); // or a restart would let a later purge find the data detached
         }
         return wasDetached;
     }
 
     /** Applies a purge that has arrived together with the owner, as on a node that was stopped. */
-    private void prepareReturn(String id, Entry entry) {
-        checkClosedDirectories(id, entry);
+    private void prepareReturn(CatalogEntry entry) {
+        checkClosedDirectories(entry);
         try {
-            if (hasNewPurge(id, entry)) {
-                findReasonToDelete(id, entry, true)
-                        .ifPresent(reason -> deleteAll(Map.of(id, reason)));
+            if (purges.hasNewPurge(entry)) {
+                findReasonToDelete(entry, true)
+                        .ifPresent(reason -> deleteAll(Map.of(entry.id, reason)));
             }
         } catch (IOException | UncheckedIOException e) {
-            onFailure(id, entry, e);
+            onFailure(entry, e);
         }
     }
 
@@ -295,7 +208,7 @@ public final class DataCatalog implements AutoCloseable {
     public synchronized void detach(String id) {
         if (entries.containsKey(id) && !isDetached(id)) {
             lifecycle.onDetached(id);
-            isChanged = true;
+            file.markChanged();
         }
     }
 
@@ -306,16 +219,16 @@ public final class DataCatalog implements AutoCloseable {
      * @param text is replicated with the creation of the data if it sorts after the previous one
      */
     public synchronized String note(String id, String text) {
-        Entry entry = Objects.requireNonNull(entries.get(id));
+        CatalogEntry entry = Objects.requireNonNull(entries.get(id));
         raiseNote(entry, text);
         raiseNote(entry, storedNotes.getOrDefault(id, ""));
         return entry.note;
     }
 
-    private void raiseNote(Entry entry, String text) {
+    private void raiseNote(CatalogEntry entry, String text) {
         if (text.compareTo(entry.note) > 0) {
             entry.note = text;
-            isChanged = true;
+            file.markChanged();
         }
     }
 
@@ -334,7 +247,7 @@ public final class DataCatalog implements AutoCloseable {
         storedNotes = created;
         purged.forEach((key, text) -> learn(key, Purge.parse(text)));
         if (lifecycle.onCreations(clusterId, created.keySet())) {
-            entries.forEach(this::ignoreEarlierPurges);
+            entries.values().forEach(this::ignoreEarlierPurges);
             save(); // first, or this node would inherit its own creations after a crash
         }
         var missing = new ArrayList<Change>();
@@ -347,7 +260,7 @@ public final class DataCatalog implements AutoCloseable {
         entries.forEach(
                 (id, entry) -> {
                     raiseNote(entry, created.getOrDefault(id, ""));
-                    if (!entry.note.equals(created.get(id)) && !isPurged(id)) {
+                    if (!entry.note.equals(created.get(id)) && !purges.isPurged(id)) {
                         missing.add(toChange(CREATIONS, id, entry.note));
                     }
                 });
@@ -370,9 +283,8 @@ public final class DataCatalog implements AutoCloseable {
     }
 
     private void learn(String key, Purge purge) {
-        if (!purge.equals(Purge.NONE)) {
-            Purge previous = purges.get(key);
-            isChanged |= !purges.merge(key, purge, Purge::merge).equals(previous);
+        if (purges.learn(key, purge)) {
+            file.markChanged();
         }
     }
 
@@ -391,7 +303,7 @@ public final class DataCatalog implements AutoCloseable {
      * @return a future that completes when the purge is stored and this node has deleted its files
      */
     public CompletableFuture<Void> purge(String id) {
-        return purge(id, new Purge(purgeCountOf(id) + 1, clock.millis(), 0));
+        return purge(id, new Purge(Purges.countOf(id) + 1, clock.millis(), 0));
     }
 
     private CompletableFuture<Void> purge(String id, Purge purge) {
@@ -399,14 +311,10 @@ public final class DataCatalog implements AutoCloseable {
         var deleted = new CompletableFuture<Void>();
         awaitedDeletions.put(deleted, id);
         return Objects.requireNonNull(store)
-                .commit(List.of(toChange(PURGES, key, purgeOf(id).merge(purge).format())))
+                .commit(List.of(toChange(PURGES, key, purges.of(id).merge(purge).format())))
                 .toCompletableFuture()
                 .thenCompose(stored -> deleted.orTimeout(PURGE_TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .whenComplete((done, failure) -> awaitedDeletions.remove(deleted));
-    }
-
-    private Purge purgeOf(String id) {
-        return purges.getOrDefault(keyOf(id), Purge.NONE);
     }
 
     /** Describes the data that is not open, and can therefore not be moved to another node. */
@@ -421,8 +329,8 @@ public final class DataCatalog implements AutoCloseable {
                             isDetached(id) && entry.bytes >= 0
                                     ? "%s is detached; restore its owner on this node, or give up its %d bytes with 'patchbay detached purge %s'"
                                             .formatted(
-                                                    describe(id, entry), entry.bytes, qualify(id))
-                                    : describe(id, entry)
+                                                    entry.describe(scope), entry.bytes, qualify(id))
+                                    : entry.describe(scope)
                                             + " is not open; if this lasts, remove the cause that 'patchbay cluster problems' shows");
                 });
         return descriptions;
@@ -430,18 +338,13 @@ public final class DataCatalog implements AutoCloseable {
 
     /** Returns whether the file of a closed catalog lists data, or is too damaged to tell. */
     public static boolean mayListData(Path file) {
-        try {
-            return !Files.notExists(file)
-                    && readLines(file).stream().anyMatch(json -> json.has("id"));
-        } catch (IOException | InvalidJsonException | RuntimeException e) {
-            return true;
-        }
+        return CatalogFile.mayListData(file);
     }
 
     /** Returns the detached data of all components. Does not block. */
     public static List<Detached> listDetached() {
         return OPEN.stream()
-                .flatMap(catalog -> catalog.detached.values().stream())
+                .flatMap(catalog -> catalog.reporter.listed().values().stream())
                 .sorted(Comparator.comparing(Detached::id))
                 .toList();
     }
@@ -470,14 +373,14 @@ public final class DataCatalog implements AutoCloseable {
      */
     public static Optional<CompletableFuture<Void>> purgeDetached(String id) {
         return OPEN.stream()
-                .filter(catalog -> catalog.detached.containsKey(id))
+                .filter(catalog -> catalog.reporter.listed().containsKey(id))
                 .findAny()
                 .map(catalog -> catalog.purgeUnused(catalog.unqualify(id)));
     }
 
     private CompletableFuture<Void> purgeUnused(String id) {
-        long time = Math.max(clock.millis(), purgeOf(id).detachedMillis + 1);
-        return isPurged(id) ? purge(id) : purge(id, new Purge(0, 0, time));
+        long time = Math.max(clock.millis(), purges.of(id).detachedMillis() + 1);
+        return purges.isPurged(id) ? purge(id) : purge(id, new Purge(0, 0, time));
     }
 
     /**
@@ -495,28 +398,27 @@ public final class DataCatalog implements AutoCloseable {
         var due = new TreeMap<String, String>();
         entries.forEach(
                 (id, entry) -> {
-                    if (inspects || entry.kinds.size() < layout.directoriesOf(id).size()) {
-                        checkDirectories(id, entry);
+                    if (inspects || !directories.areAllKnown(entry)) {
+                        directories.check(entry);
                     }
                     if (used.contains(id)) {
-                        ignoreEarlierPurges(id, entry);
+                        ignoreEarlierPurges(entry);
                     } else {
                         entry.detachedMillis += isDetached(id) ? elapsedMillis : 0;
                         detach(id);
                         try {
-                            findReasonToDelete(id, entry, inspects)
+                            findReasonToDelete(entry, inspects)
                                     .ifPresent(reason -> due.put(id, reason));
                         } catch (IOException | UncheckedIOException e) {
-                            onFailure(id, entry, e);
+                            onFailure(entry, e);
                         }
                     }
                 });
         deleteAll(due);
         expireInheritance(elapsedMillis);
         lifecycle.onOwnersKnown();
-        publish();
-        unsavedMillis += detached.isEmpty() ? 0 : elapsedMillis;
-        isChanged |= unsavedMillis >= SAVE_INTERVAL_MILLIS;
+        reportDetached();
+        file.onGracePeriodsAdvanced(reporter.listed().isEmpty() ? 0 : elapsedMillis);
         save();
         awaitedDeletions.forEach(
                 (deleted, id) -> {
@@ -537,73 +439,43 @@ public final class DataCatalog implements AutoCloseable {
         }
     }
 
-    private void addDirectories(String id, Entry entry) {
-        layout.directoriesOf(id)
-                .forEach(
-                        (kind, directory) ->
-                                isChanged |= Files.isDirectory(directory) && entry.kinds.add(kind));
-    }
-
     /** An open journal that loses its files records a hole, but a closed one would start empty. */
-    private void checkClosedDirectories(String id, Entry entry) {
-        if (checkDirectories(id, entry)) {
-            lifecycle.onLost(id);
+    private void checkClosedDirectories(CatalogEntry entry) {
+        if (directories.check(entry)) {
+            lifecycle.onLost(entry.id);
         }
     }
 
-    /** Reports the directories that have vanished, and returns whether there are any. */
-    private boolean checkDirectories(String id, Entry entry) {
-        addDirectories(id, entry);
-        boolean hasVanished = false;
-        for (Map.Entry<DataOwner.Kind, Path> directory : layout.directoriesOf(id).entrySet()) {
-            DataOwner.Kind kind = directory.getKey();
-            if (Files.notExists(directory.getValue()) && entry.kinds.remove(kind)) {
-                isChanged = true;
-                // The leader of a queue decides whether its copy exists.
-                if (kind != DataOwner.Kind.QUEUE_COPY) {
-                    hasVanished = true;
-                    DamageReports.report(
-                            new DataOwner(kind, entry.realm, entry.owner),
-                            directory.getValue(),
-                            0,
-                            "its directory has vanished");
-                }
-            }
+    private void ignoreEarlierPurges(CatalogEntry entry) {
+        if (purges.hasNewPurge(entry)) {
+            entry.ignoredPurgeMillis = purges.of(entry.id).detachedMillis();
+            file.markChanged();
         }
-        return hasVanished;
-    }
-
-    private void ignoreEarlierPurges(String id, Entry entry) {
-        if (hasNewPurge(id, entry)) {
-            entry.ignoredPurgeMillis = purgeOf(id).detachedMillis;
-            isChanged = true;
-        }
-    }
-
-    private boolean hasNewPurge(String id, Entry entry) {
-        return purgeOf(id).detachedMillis > entry.ignoredPurgeMillis;
     }
 
     /** A node that was cut off may have acknowledged events that the operator did not mean. */
-    private boolean isCoveredByPurge(String id, Entry entry) {
-        if (!isPurged(id) && !hasNewPurge(id, entry)) {
+    private boolean isCoveredByPurge(CatalogEntry entry) {
+        if (!purges.isPurged(entry.id) && !purges.hasNewPurge(entry)) {
             return false;
         }
-        long time = isPurged(id) ? purgeOf(id).timeMillis : purgeOf(id).detachedMillis;
+        long time =
+                purges.isPurged(entry.id)
+                        ? purges.of(entry.id).timeMillis()
+                        : purges.of(entry.id).detachedMillis();
         return entry.writtenMillis <= time
                 || Math.abs(clock.millis() - time) < PURGE_DELAY_MILLIS
-                || awaitedDeletions.containsValue(id);
+                || awaitedDeletions.containsValue(entry.id);
     }
 
-    private Optional<String> findReasonToDelete(String id, Entry entry, boolean inspects)
+    private Optional<String> findReasonToDelete(CatalogEntry entry, boolean inspects)
             throws IOException {
         // Only a copy changes while it is detached.
         if (entry.bytes < 0
                 || entry.kinds.isEmpty()
                 || (inspects && entry.kinds.contains(DataOwner.Kind.QUEUE_COPY))) {
-            measure(id, entry);
+            directories.measure(entry);
         }
-        if (isCoveredByPurge(id, entry)) {
+        if (isCoveredByPurge(entry)) {
             return Optional.of("it was purged");
         }
         if (entry.detachedMillis >= GRACE_PERIOD.toMillis()) {
@@ -614,56 +486,27 @@ public final class DataCatalog implements AutoCloseable {
                 : Optional.empty();
     }
 
-    private boolean isPurged(String id) {
-        return purgeCountOf(id) < purgeOf(id).count;
-    }
-
-    private void measure(String id, Entry entry) throws IOException {
-        long bytes = 0;
-        for (Path directory : layout.directoriesOf(id).values()) {
-            for (Path segment : walk(directory, FileVisitOption.FOLLOW_LINKS)) {
-                long size = segment.toString().endsWith(".log") ? Files.size(segment) : 0;
-                if (size > 0) {
-                    bytes += size;
-                    entry.writtenMillis =
-                            Math.max(
-                                    entry.writtenMillis,
-                                    Files.getLastModifiedTime(segment).toMillis());
-                }
-            }
-        }
-        entry.bytes = bytes;
-    }
-
-    /** Returns a directory and its contents, each parent last. */
-    private static List<Path> walk(Path directory, FileVisitOption... options) throws IOException {
-        try (Stream<Path> files =
-                Files.notExists(directory) ? Stream.of() : Files.walk(directory, options)) {
-            return files.toList().reversed();
-        }
-    }
-
     private void deleteAll(Map<String, String> reasons) {
         reasons.keySet().forEach(id -> Objects.requireNonNull(entries.get(id)).kinds.clear());
-        isChanged |= !reasons.isEmpty();
+        if (!reasons.isEmpty()) {
+            file.markChanged();
+        }
         save(); // first, so that the directories do not count as vanished after a crash
         reasons.forEach(
                 (id, reason) -> {
-                    Entry entry = Objects.requireNonNull(entries.get(id));
+                    CatalogEntry entry = Objects.requireNonNull(entries.get(id));
                     try {
-                        for (DataOwner.Kind kind : layout.directoriesOf(id).keySet()) {
-                            delete(id, kind);
-                        }
+                        directories.delete(id);
                         forget(id);
                         // A mapping uses an empty directory until its realm has been loaded.
                         LOG.atLevel(entry.bytes == 0 ? Level.DEBUG : Level.INFO)
                                 .log(
                                         "Deleted {} with {} bytes, because {}",
-                                        describe(id, entry),
+                                        entry.describe(scope),
                                         entry.bytes,
                                         reason);
                     } catch (IOException | UncheckedIOException e) {
-                        onFailure(id, entry, e);
+                        onFailure(entry, e);
                     }
                 });
     }
@@ -678,248 +521,48 @@ public final class DataCatalog implements AutoCloseable {
     }
 
     private void forget(String id) {
-        if (lifecycle.isFirstCopyComplete(id) || isPurged(id)) {
+        if (lifecycle.isFirstCopyComplete(id) || purges.isPurged(id)) {
             withdrawCreation(id);
         }
         entries.remove(id);
         lifecycle.onDeleted(id);
-        isChanged = true;
+        file.markChanged();
     }
 
     /** Deletes a closed journal of which the owner has consumed all records. */
     public synchronized void deleteConsumed(String id, DataOwner.Kind kind) throws IOException {
-        Entry entry = entries.get(id);
-        isChanged |= entry != null && entry.kinds.remove(kind);
+        CatalogEntry entry = entries.get(id);
+        if (entry != null && entry.kinds.remove(kind)) {
+            file.markChanged();
+        }
         save();
-        delete(id, kind);
+        directories.delete(id, kind);
     }
 
-    private void delete(String id, DataOwner.Kind kind) throws IOException {
-        Path directory = Objects.requireNonNull(layout.directoriesOf(id).get(kind));
-        layout.beforeDelete(id, kind, directory);
-        for (Path each : walk(directory)) {
-            Files.delete(each);
-        }
-        for (Path root : layout.roots()) {
-            String[] remaining = root.resolve(id).toFile().list();
-            if (directory.startsWith(root.resolve(id))
-                    && remaining != null
-                    && remaining.length == 0) {
-                Files.delete(root.resolve(id));
-            }
-        }
-    }
-
-    private void onFailure(String id, Entry entry, Exception cause) {
+    private void onFailure(CatalogEntry entry, Exception cause) {
         if (!entry.hasFailed) {
-            LOG.warn("Failed to access {}: {}; retrying", describe(id, entry), cause.toString());
+            LOG.warn("Failed to access {}: {}; retrying", entry.describe(scope), cause.toString());
         }
         entry.hasFailed = true;
     }
 
-    private String describe(String id, Entry entry) {
-        return "data %s of %s%s"
-                .formatted(
-                        qualify(id),
-                        entry.owner,
-                        entry.realm.isEmpty() ? "" : " in realm " + entry.realm);
-    }
-
-    private void publish() {
-        var listed = new HashMap<String, Detached>();
-        entries.forEach(
-                (id, entry) -> {
-                    if (isDetached(id) && (entry.bytes >= 0 || entry.hasFailed)) {
-                        var data =
-                                new Detached(
-                                        qualify(id),
-                                        List.copyOf(entry.kinds),
-                                        entry.realm,
-                                        entry.owner,
-                                        Math.max(0, entry.bytes),
-                                        clock.instant()
-                                                .plus(GRACE_PERIOD)
-                                                .minusMillis(entry.detachedMillis),
-                                        isPurged(id) || hasNewPurge(id, entry));
-                        listed.put(data.id, data);
-                        if (!detached.containsKey(data.id)) {
-                            LOG.warn(
-                                    "Detached {}, because {}; keeping its {} bytes until {}",
-                                    describe(id, entry),
-                                    data.isPurged
-                                            ? "it has events from after its purge"
-                                            : "its owner is missing",
-                                    data.bytes,
-                                    data.deadline);
-                        }
-                    }
-                });
-        setDetached(listed);
-        // One problem for all, because the administrators of realms control their number.
-        problems.replaceAll(
-                ProblemKind.DATA_DETACHED,
-                listed.values().stream()
-                        .min(Comparator.comparing(Detached::deadline))
-                        .map(
-                                next ->
-                                        Map.of(
-                                                scope,
-                                                "%d detached; the next to be deleted is %s of %s"
-                                                        .formatted(
-                                                                listed.size(),
-                                                                next.id,
-                                                                (next.realm + " " + next.owner)
-                                                                        .strip())))
-                        .orElse(Map.of()));
-    }
-
-    /** Charges the realms, which could otherwise exceed their share by renaming their rules. */
-    private void setDetached(Map<String, Detached> listed) {
-        if (listed.isEmpty() && detached.isEmpty()) {
-            return;
-        }
-        Disk opened = disk;
-        if (opened == null) {
-            opened = Disk.open(layout.roots().getFirst());
-            disk = opened;
-        }
-        opened.budget().replaceCharges(chargesOf(detached), chargesOf(listed));
-        detached = listed;
-        if (listed.isEmpty()) {
-            opened.close();
-            disk = null;
-        }
-    }
-
-    private static Map<DataOwner, Long> chargesOf(Map<String, Detached> listed) {
-        var charges = new HashMap<DataOwner, Long>();
-        for (Detached data : listed.values()) {
-            if (!data.realm.isEmpty() && !data.kinds.isEmpty()) {
-                charges.put(new DataOwner(data.kinds.getFirst(), data.realm, data.id), data.bytes);
-            }
-        }
-        return charges;
-    }
-
-    private void load() {
-        if (Files.notExists(file)) {
-            return;
-        }
-        try {
-            readLines(file).forEach(this::load);
-        } catch (IOException | InvalidJsonException | RuntimeException e) {
-            LOG.warn(
-                    "Failed to read {}: {}; rebuilding it from the directories",
-                    file,
-                    e.toString());
-            isChanged = true;
-        }
-    }
-
-    private static List<ConfigReader> readLines(Path file)
-            throws IOException, InvalidJsonException {
-        String[] lines = Files.readString(file).split("\n", 2);
-        if (lines.length < 2 || !lines[0].equals(checksum(lines[1]))) {
-            throw new IOException("the checksum does not match");
-        }
-        var objects = new ArrayList<ConfigReader>();
-        for (String line : lines[1].lines().toList()) {
-            objects.add(ConfigReader.of("", Json.read(line.getBytes(StandardCharsets.UTF_8))));
-        }
-        return objects;
-    }
-
-    private void load(ConfigReader json) {
-        if (json.has("purge")) {
-            purges.put(json.getString("key"), Purge.parse(json.getString("purge")));
-            return;
-        }
-        if (json.has("inherited")) {
-            lifecycle.restore(
-                    new CopyLifecycle.Inheritance(
-                            json.get("cluster").asString(""),
-                            new HashSet<>(json.getStringList("inherited"))));
-            return;
-        }
-        var entry = new Entry(json.getString("owner"));
-        entry.realm = json.get("realm").asString("");
-        entry.note = json.get("note").asString("");
-        entry.ignoredPurgeMillis = json.get("ignored_purge_ms").asLong();
-        entry.detachedMillis = json.get("detached_ms").asLong();
-        json.getStringList("kinds").forEach(kind -> entry.kinds.add(DataOwner.Kind.valueOf(kind)));
-        lifecycle.restore(
-                json.getString("id"),
-                json.get("is_complete").asBoolean(false),
-                json.get("is_detached").asBoolean(false));
-        entries.put(json.getString("id"), entry);
-    }
-
-    private static String checksum(String text) {
-        return HexFormat.of().formatHex(Hashes.sha256(text.getBytes(StandardCharsets.UTF_8)));
+    private void reportDetached() {
+        reporter.report(entries.values().stream().filter(entry -> isDetached(entry.id)).toList());
     }
 
     /** Writes the file if a fact has changed. Every {@link #sweep} does so too. */
     public synchronized void save() {
-        isChanged |= lifecycle.takeUnsavedFacts();
-        if (!isChanged) {
-            return;
-        }
-        var lines = new ArrayList<Map<String, ?>>();
-        purges.forEach((key, purge) -> lines.add(Map.of("key", key, "purge", purge.format())));
-        entries.forEach((id, entry) -> lines.add(toJson(id, entry)));
-        // Last, or the copies of entries that fail to load would pass for new and complete ones.
-        lifecycle
-                .inheritance()
-                .map(
-                        it ->
-                                Map.of(
-                                        "cluster",
-                                        it.clusterId(),
-                                        "inherited",
-                                        List.copyOf(it.inherited())))
-                .ifPresent(lines::add);
-        String text =
-                lines.stream()
-                        .map(line -> new String(Json.write(line), StandardCharsets.UTF_8))
-                        .collect(Collectors.joining("\n"));
-        try {
-            PrivateFiles.createDirectories(Objects.requireNonNull(file.getParent()));
-            PrivateFiles.writeAtomically(
-                    file, (checksum(text) + "\n" + text).getBytes(StandardCharsets.UTF_8));
-            isChanged = false;
-            hasSaveFailed = false;
-            unsavedMillis = 0;
-        } catch (IOException | UncheckedIOException e) {
-            if (!hasSaveFailed) {
-                LOG.warn("Failed to write {}: {}; retrying", file, e.toString());
-            }
-            hasSaveFailed = true;
-        }
-    }
-
-    private Map<String, Object> toJson(String id, Entry entry) {
-        return Map.of(
-                "id", id,
-                "realm", entry.realm,
-                "owner", entry.owner,
-                "note", entry.note,
-                "is_complete", lifecycle.isFirstCopyComplete(id),
-                "is_detached", isDetached(id),
-                "ignored_purge_ms", entry.ignoredPurgeMillis,
-                "detached_ms", entry.detachedMillis,
-                "kinds", entry.kinds.stream().map(Enum::name).toList());
+        file.save();
     }
 
     /** Saves the catalog, and stops listing its data. Detaches nothing. */
     @Override
     public synchronized void close() {
         OPEN.remove(this);
-        setDetached(Map.of());
-        problems.close();
+        reporter.close();
         lifecycle.close();
-        entries.forEach(
-                this::addDirectories); // a report of vanished ones would end with the process
-        isChanged |= unsavedMillis > 0;
-        save();
+        // Only adds, because a report of vanished directories would end with the process.
+        entries.values().forEach(directories::addNew);
+        file.flush();
     }
 }
