@@ -266,6 +266,20 @@ class OpenIdIT {
         assertThat(joinWithCookies()).startsWith("[3,");
     }
 
+    @Test
+    void replacesExpiredCookieOnlyThroughLoginPage() throws Exception {
+        login("jane");
+        // A browser drops the cookie when its ticket expires.
+        cookies.getCookieStore().remove(URI.create(site), cookie("bondy_ticket_com.shop"));
+        assertThat(joinWithCookies()).startsWith("[3,");
+
+        HttpResponse<String> response =
+                followRedirects(get(browser, site + "/shop/oidc/login?redirect_uri=%2Fwelcome"));
+
+        assertThat(response.headers().firstValue("location")).as("no prompt").contains("/welcome");
+        assertThat(joinWithCookies()).startsWith("[2,");
+    }
+
     /**
      * Uses a real browser, because browsers decide how cookies, forms and redirects behave across
      * origins.
