@@ -1,7 +1,7 @@
 import autobahn from '#autobahn';
 import type { Contracts, EventOf, FirstResult, Invocation, Match, Member, NoContracts, Request, Uris } from './contracts.js';
 import { readHistory } from './history.js';
-import { CONNECTION_LOST, hasUri, isTemporary, isUnregistered, NOT_CONNECTED, Result, WampError } from './messages.js';
+import { CONNECTION_LOST, hasUri, isTemporary, NoCalleeError, NOT_CONNECTED, Result, WampError } from './messages.js';
 import type {
   CallOptions, ClientOptions, HistoryOptions, PublishOptions, RegisterOptions, Status, SubscribeOptions,
 } from './options.js';
@@ -124,7 +124,7 @@ export class Client<C extends Contracts = NoContracts> {
   ): Promise<() => void> {
     return this.#bind(uri, async (wamp, _lifetime, session) => {
       const registration = await wamp.register(uri, async (args, kwargs, details) => {
-        const response = await respond(session, uri, () => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
+        const response = await respond(session, () => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
           this.#report(error);
           return new WampError('wamp.error.runtime_error');
         });
@@ -229,7 +229,7 @@ export class Client<C extends Contracts = NoContracts> {
         try {
           return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope, length));
         } catch (error) {
-          if (!waitForCallee || !isUnregistered(error, uri)) throw error;
+          if (!waitForCallee || !(error instanceof NoCalleeError)) throw error;
           await waiting.backOff(Math.min(failures, MAX_CALLEE_BACKOFFS));
           if (waiting.reason) throw scope.reason ?? error;
         }
@@ -291,14 +291,14 @@ export class Client<C extends Contracts = NoContracts> {
 }
 
 /** Runs a procedure, and returns the result or error for its caller. Throws what the caller must not or cannot get. */
-async function respond(session: Session, uri: string, procedure: () => unknown): Promise<Result | WampError> {
+async function respond(session: Session, procedure: () => unknown): Promise<Result | WampError> {
   let response: Result | WampError;
   try {
     const value = await procedure();
     response = value instanceof Result ? value : new Result(value === undefined ? [] : [value], {});
   } catch (error) {
-    // These errors of a nested request would tell the caller that its own call was not executed.
-    if (!(error instanceof WampError) || error.error === NOT_CONNECTED || isUnregistered(error, uri)) throw error;
+    // This error of a nested request would tell the caller that its own call was not executed.
+    if (!(error instanceof WampError) || error.error === NOT_CONNECTED) throw error;
     response = error;
   }
   session.onSend(measurePayload(response.args, response.kwargs));

@@ -24,13 +24,8 @@ export function hasUri(error: unknown, ...uris: string[]): boolean {
   return error instanceof WampError && uris.includes(error.error);
 }
 
-/**
- * Returns whether the router has found no callee for a procedure. The error URI alone does not prove that: a callee may
- * pass on the error of a nested call, which names another procedure.
- */
-export function isUnregistered(error: unknown, procedure: string): boolean {
-  return hasUri(error, 'wamp.error.no_such_procedure') && (error as WampError).message.includes(`'${procedure}'`);
-}
+/** The router has found no callee for the call. Unlike the error URI, a callee cannot pass this on from a nested call. */
+export class NoCalleeError extends WampError {}
 
 /** Returns whether the same request can succeed later, as after the restart of a node or service. */
 export function isTemporary(error: unknown): boolean {

@@ -1,5 +1,5 @@
 import autobahn from '#autobahn';
-import { CONNECTION_LOST, hasUri, NOT_CONNECTED, Result, TOO_LARGE, WampError } from './messages.js';
+import { CONNECTION_LOST, hasUri, NoCalleeError, NOT_CONNECTED, Result, TOO_LARGE, WampError } from './messages.js';
 import type { ClientOptions, Login } from './options.js';
 import { Scope } from './scope.js';
 
@@ -10,6 +10,8 @@ const MIN_RENEWAL_DELAY_MS = 250;
 // WebSocket status codes (RFC 6455, section 7.4.1).
 const CLOSE_ABNORMAL = 1006;
 const CLOSE_TOO_BIG = 1009;
+/** The type of the WAMP message `[ERROR, type, request, details, uri, args, kwargs]`. */
+const ERROR = 8;
 
 // AutobahnJS would warn on each disconnect that it does not reconnect.
 Object.assign(autobahn.log, { warn() {} });
@@ -48,6 +50,8 @@ export class Session extends Scope {
   #wamp!: autobahn.Session;
   /** The length of the largest payload sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
   #maxLength = 0;
+  /** The `kwargs` objects of the errors that have the detail `x_no_callee`. */
+  readonly #noCalleeKwargs = new WeakSet<object>();
 
   async open({ url, realm, login }: ClientOptions, token?: string): Promise<void> {
     const connection = new autobahn.Connection({
@@ -72,8 +76,14 @@ export class Session extends Scope {
     openConnection(connection, onClose);
     if (!connection.session) throw this.reason;
     this.#wamp = connection.session;
+    const transport = connection.transport as unknown as { onmessage(message: any[]): void; onclose(event: { code?: number }): void };
+    // AutobahnJS drops the details of an error, but keeps its kwargs object.
+    const handleMessage = transport.onmessage;
+    transport.onmessage = (message) => {
+      if (message[0] === ERROR && message[3]?.x_no_callee === true) this.#noCalleeKwargs.add(message[6] ??= {});
+      handleMessage(message);
+    };
     // AutobahnJS passes the status code only this far, and drops the text that comes with it.
-    const transport = connection.transport as unknown as { onclose(event: { code?: number }): void };
     const closeConnection = transport.onclose;
     transport.onclose = (event) => {
       if (event.code === CLOSE_TOO_BIG) {
@@ -111,7 +121,10 @@ export class Session extends Scope {
     try {
       return await this.wait(send(this.#wamp)) as T;
     } catch (error) {
-      if (error instanceof autobahn.Error) throw new WampError(error.error, error.args, error.kwargs);
+      if (error instanceof autobahn.Error) {
+        const type = this.#noCalleeKwargs.has(error.kwargs) ? NoCalleeError : WampError;
+        throw new type(error.error, error.args, error.kwargs);
+      }
       const reason = this.reason as Error | undefined;
       if (!reason) throw error;
       if (hasUri(reason, TOO_LARGE) && length > 0 && length === this.#maxLength) throw reason;

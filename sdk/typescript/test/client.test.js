@@ -11,7 +11,7 @@ const routerTest = (name, body) => test(name, (t) => body(new FakeRouter(t)));
 const tokens = (...steps) => ({ authmethod: 'jwt', token: inTurn(...steps) });
 const page = (position, ...ids) => ({ position, events: ids.map((publication) => ({ publication })) });
 const gap = failWith('wamp.error.history_gap', { oldest: 'oldest', position: 'end' });
-const absent = (uri) => failWith('wamp.error.no_such_procedure', {}, `no procedure '${uri}' is registered`);
+const absent = () => { throw [{ x_no_callee: true }, 'wamp.error.no_such_procedure', ['the callee has left']]; };
 const positions = (router) => router.messages(CALL, READ).map((call) => call[5].after);
 
 test('escapes user names', () => {
@@ -38,8 +38,8 @@ routerTest('fails a sent call, delays a new one, and never sends an expired one'
 });
 
 routerTest('waits for a callee only on request, and only within the timeout', async (router) => {
-  router.responders.late = inTurn(absent('late'), absent('late'), absent('late'), 42);
-  router.responders.never = absent('never');
+  router.responders.late = inTurn(absent, absent, absent, 42);
+  router.responders.never = absent;
   const client = await router.connect();
   await assert.rejects(client.call('late'), { error: 'wamp.error.no_such_procedure' });
   const late = client.call('late', [], {}, { waitForCallee: true });
@@ -51,9 +51,9 @@ routerTest('waits for a callee only on request, and only within the timeout', as
 });
 
 routerTest('does not repeat a call whose callee passes on the error of a nested call', async (router) => {
-  router.responders.outer = absent('inner');
+  router.responders.outer = failWith('wamp.error.no_such_procedure', { x_no_callee: true }, "no procedure 'outer' is registered");
   const client = await router.connect();
-  await assert.rejects(client.call('outer', [], {}, { waitForCallee: true }), { message: /inner/ });
+  await assert.rejects(client.call('outer', [], {}, { waitForCallee: true }), { message: /outer/ });
   assert.equal(router.messages(CALL, 'outer').length, 1);
 });
 

@@ -11,7 +11,7 @@ export class FakeRouter {
   received = [];
   /** What the client has passed to `onError`. */
   errors = [];
-  /** Functions by URI, which return the result or ID, or throw `[error, args, kwargs]`. Other requests stay pending. */
+  /** Functions by URI, which return the result or ID, or throw `[details, error, args, kwargs]`. Other requests stay pending. */
   responders = { 'bondy.ping': () => 'pong', 'wamp.session.renew': () => ({ expires_in: 10 }) };
   /** Returns the user of a credential, or nothing to refuse it. */
   authenticate = () => 'ann';
@@ -89,12 +89,12 @@ export class FakeRouter {
       const value = this.responders[uri]?.(args, kwargs);
       return value && (type === CALL ? [RESULT, id, {}, [value]] : [type + 1, id, value]);
     } catch (error) {
-      return [ERROR, type, id, {}, ...error];
+      return [ERROR, type, id, ...error];
     }
   }
 }
 
-export const failWith = (error, kwargs = {}, ...args) => () => { throw [error, args, kwargs]; };
+export const failWith = (error, kwargs = {}, ...args) => () => { throw [{}, error, args, kwargs]; };
 
 /** Returns a function that uses one value or function per call. */
 export const inTurn = (...steps) => () => typeof steps[0] === 'function' ? steps.shift()() : steps.shift();

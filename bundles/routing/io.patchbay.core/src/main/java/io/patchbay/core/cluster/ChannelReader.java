@@ -4,6 +4,7 @@ import static io.patchbay.core.meta.SurrogateSession.NODE_IDENTITY;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.core.dealer.CallErrors;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
@@ -235,9 +236,7 @@ final class ChannelReader {
             int replyType =
                     frameType == FrameType.QUERY ? FrameType.QUERY_RESULT : FrameType.MESSAGE;
             String text = "the realm no longer exists on the node that received the call";
-            var error =
-                    Message.Error.of(
-                            Message.CALL, call.request(), WampError.NO_SUCH_PROCEDURE, text);
+            var error = CallErrors.of(call.request(), WampError.NO_SUCH_PROCEDURE, text);
             channel.writer.send(replyType, realm, session, error);
         }
     }

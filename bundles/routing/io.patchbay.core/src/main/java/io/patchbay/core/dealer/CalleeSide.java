@@ -194,7 +194,7 @@ final class CalleeSide {
                     new Message.Error(
                             Message.CALL,
                             call.request,
-                            message.details(),
+                            CallErrors.forwardedDetails(callee, message),
                             error,
                             message.payload()));
         } else {

@@ -1,6 +1,5 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.runtime.ErrorTextLimit;
 import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Interception;
@@ -320,7 +319,7 @@ final class CallerSide {
         if (!caller.send(response)) {
             var failure = SendFailure.of(caller, TOO_LARGE);
             call.trace.step(TraceStep.Kind.DROPPED, failure.text());
-            caller.send(error(call.request, failure.error(), failure.text()));
+            caller.send(CallErrors.of(call.request, failure.error(), failure.text()));
         }
     }
 
@@ -370,13 +369,13 @@ final class CallerSide {
     /** Completes the call with a cancellation error. */
     private static void completeCanceled(PendingCall call) {
         String text = "the call was canceled";
-        complete(call, error(call.request, WampError.CANCELED, text), text);
+        complete(call, CallErrors.of(call.request, WampError.CANCELED, text), text);
     }
 
     /** Fails the call with a router error. */
     static void fail(PendingCall call, Uri error, String text) {
         call.caller.counters().rejected(error);
-        complete(call, error(call.request, error, text), text);
+        complete(call, CallErrors.of(call.request, error, text), text);
     }
 
     /**
@@ -389,12 +388,8 @@ final class CallerSide {
         caller.counters().callsUndeliverable.increment();
         if (!(caller.output() instanceof RemoteCallerNode origin
                 && origin.returnCall(request, payload, error, text))) {
-            caller.send(error(request, error, text));
+            caller.send(CallErrors.of(request, error, text));
         }
-    }
-
-    private static Message.Error error(long request, Uri error, String text) {
-        return Message.Error.of(Message.CALL, request, error, ErrorTextLimit.truncate(text));
     }
 
     /** Fails the call with a router error and interrupts the callee. */

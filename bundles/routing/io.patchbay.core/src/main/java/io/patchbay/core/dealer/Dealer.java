@@ -145,8 +145,8 @@ public final class Dealer {
         }
         Callee callee = registration == null ? null : registration.select(caller, options);
         if (callee == null) {
-            validator.reject(
-                    WampError.NO_SUCH_PROCEDURE, "no procedure '" + procedure + "' is registered");
+            String text = "no procedure '" + procedure + "' is registered";
+            validator.reject(CallErrors.NO_CALLEE, WampError.NO_SUCH_PROCEDURE, text);
             return;
         }
 

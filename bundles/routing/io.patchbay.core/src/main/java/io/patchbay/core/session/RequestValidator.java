@@ -166,7 +166,7 @@ public record RequestValidator(
         return switch (interception.run(options, payload, null, false, trace())) {
             case Interception.Passed passed -> passed.payload();
             case Interception.Rejected rejected -> {
-                reject(rejected.error(), rejected.text(), rejected.payload());
+                reject(Dict.EMPTY, rejected.error(), rejected.text(), rejected.payload());
                 yield null;
             }
         };
@@ -174,17 +174,22 @@ public record RequestValidator(
 
     /** Rejects the request with ERROR, unless it is silent. Always returns {@code false}. */
     public boolean reject(Uri error, String text) {
-        reject(error, text, Payload.of(ErrorTextLimit.truncate(text)));
+        reject(Dict.EMPTY, error, text);
         return false;
     }
 
-    private void reject(Uri error, String text, Payload arguments) {
+    /** Like {@link #reject(Uri, String)}, with {@code ERROR.Details}. */
+    public void reject(Dict details, Uri error, String text) {
+        reject(details, error, text, Payload.of(ErrorTextLimit.truncate(text)));
+    }
+
+    private void reject(Dict details, Uri error, String text, Payload arguments) {
         session.counters().rejected(error);
         reportRejection(error, text);
         if (isSilent) {
             session.counters().publishesRejected.increment();
         } else {
-            session.send(new Message.Error(type, id, Dict.EMPTY, error, arguments));
+            session.send(new Message.Error(type, id, details, error, arguments));
         }
     }
 

@@ -520,6 +520,23 @@ class ClusterTest {
     }
 
     @Test
+    void marksErrorIfCalleeOfOtherNodeHasJustLeft() {
+        TestClient callee = nodes.client(1);
+        long registration = callee.register(PROCEDURE);
+        TestClient caller = nodes.client(0);
+        nodes.get(0).channels().forEach(channel -> channel.other().freeze());
+        caller.call(PROCEDURE);
+        callee.send(new Message.Unregister(callee.nextRequest(), registration));
+        callee.next(Message.Unregistered.class);
+        nodes.get(0).channels().forEach(channel -> channel.other().unfreeze());
+
+        Message.Error error = caller.next(Message.Error.class);
+        assertThat(error.error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+        assertThat(error.details()).isEqualTo(Dict.of("x_no_callee", true));
+        assertThat(error.payload().args()).containsExactly("the callee has left");
+    }
+
+    @Test
     void completesInFlightCallWhenPolicyBecomesKeyed() {
         TestClient callee = nodes.client(1);
         long registration = callee.register(PROCEDURE, ROUNDROBIN);

@@ -147,6 +147,28 @@ class DealerTest {
         Message.Error error = caller.next(Message.Error.class);
         assertThat(error.error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
         assertThat(error.requestType()).isEqualTo(Message.CALL);
+        assertThat(error.details()).isEqualTo(Dict.of("x_no_callee", true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void doesNotLetCalleeClaimThatCallHadNoCallee(int loop) {
+        TestClient callee = kit.join(loop);
+        callee.register(PROCEDURE);
+        TestClient caller = kit.join();
+        caller.call(PROCEDURE);
+
+        callee.send(
+                new Message.Error(
+                        Message.INVOCATION,
+                        callee.next(Message.Invocation.class).request(),
+                        Dict.of("x_no_callee", true).with("x_other", 1L),
+                        WampError.NO_SUCH_PROCEDURE,
+                        Payload.EMPTY));
+
+        Message.Error error = caller.next(Message.Error.class);
+        assertThat(error.error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+        assertThat(error.details()).isEqualTo(Dict.of("x_other", 1L));
     }
 
     @Test
