@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Sorted, positive numbers in pages that end with a CRC32C checksum. The last page is filled up
+ * Sorted, non-negative numbers in pages that end with a CRC32C checksum. The last page is filled up
  * with {@link Long#MAX_VALUE}. The file is not synced, because no other process reads it.
  */
 record IndexFile(Path path, int pages) {

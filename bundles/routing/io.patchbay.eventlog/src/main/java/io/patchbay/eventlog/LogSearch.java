@@ -21,9 +21,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Runs an {@link EventQuery} or a {@link BackwardRequest}, one segment per step. Publications have
- * no index, so it first looks for those that bound the range, from the newest segment on. Confined
- * to the thread of the logs.
+ * Runs an {@link EventQuery} or a {@link BackwardRequest}, at most one segment per step.
+ * Publications have no index, so it first looks for those that bound the range, from the newest
+ * segment on. Confined to the thread of the logs.
  */
 final class LogSearch {
     private static final int MAX_RESULT_BYTES = 1 << 20;
@@ -42,6 +42,7 @@ final class LogSearch {
     private long matchedBytes;
     private long chargedBytes;
     private Phase phase = Phase.NEW;
+    private boolean isNewestFirst;
 
     private enum Phase {
         NEW,
@@ -49,7 +50,16 @@ final class LogSearch {
         MATCHING
     }
 
-    private record Segment(StreamId stream, long start, long end) {}
+    /**
+     * A segment or its older part.
+     *
+     * @param searchEnd the offset at which the searched range of the stream ends
+     */
+    private record Segment(StreamId stream, long start, long end, long searchEnd) {
+        Segment withRange(long newStart, long newEnd) {
+            return new Segment(stream, newStart, newEnd, searchEnd);
+        }
+    }
 
     /**
      * @param backward restricts the query to its pattern and to the events before its position
@@ -78,7 +88,7 @@ final class LogSearch {
         if (segments.isEmpty()) {
             finish(storage, nodes);
         } else {
-            scan(segments.removeFirst(), storage);
+            scan(takeNext(storage), storage);
             chargeHeldEvents();
         }
     }
@@ -105,18 +115,44 @@ final class LogSearch {
 
     private void enter(Phase next, LogStorage storage, boolean isNewestFirst) {
         phase = next;
+        this.isNewestFirst = isNewestFirst;
         var newestFirst = new ArrayList<Segment>();
         for (LogStream stream : storage.streams().reversed()) {
-            long end = Math.min(stream.end(), endIn(stream, storage));
+            long searchEnd = Math.min(stream.end(), endIn(stream, storage));
+            long end = searchEnd;
             for (long start : stream.segmentStarts().reversed()) {
                 if (start < end) {
-                    newestFirst.add(new Segment(stream.id(), start, end));
+                    newestFirst.add(new Segment(stream.id(), start, end, searchEnd));
                     end = start;
                 }
             }
         }
         segments.clear();
         segments.addAll(isNewestFirst ? newestFirst : newestFirst.reversed());
+    }
+
+    /**
+     * Removes the range of the next step. A backward search takes only about as many bytes as it
+     * has already covered in the stream, so that its cost follows the result and not the segment
+     * size.
+     */
+    private Segment takeNext(LogStorage storage) {
+        Segment segment = segments.removeFirst();
+        LogStream stream = find(segment.stream, storage);
+        if (!isNewestFirst || stream == null) {
+            return segment;
+        }
+        long bytes = Math.max(TopicIndex.CHECKPOINT_BYTES, segment.searchEnd - segment.end);
+        for (; bytes < segment.end - segment.start; bytes *= 2) {
+            long from = segment.end - bytes;
+            // Where the index has no entries, a lookup returns its argument, which is no boundary.
+            long boundary = stream.lookUp(TopicKeys.ANY).next(from);
+            if (from < boundary && boundary < segment.end) {
+                segments.addFirst(segment.withRange(segment.start, boundary));
+                return segment.withRange(boundary, segment.end);
+            }
+        }
+        return segment;
     }
 
     /** Nothing precedes a position of a deleted log. */

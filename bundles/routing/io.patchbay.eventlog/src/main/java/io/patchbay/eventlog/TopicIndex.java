@@ -28,6 +28,13 @@ final class TopicIndex implements IndexMemory.Index, AutoCloseable {
     /** Bounds the time to scan and to sort the buffer. */
     private static final int MAX_BUFFERED_ENTRIES = 1 << 18;
 
+    /**
+     * The approximate distance between the events that are also indexed under {@link
+     * TopicKeys#ANY}. Records cannot be read backward, so a search for the latest events starts at
+     * one of these.
+     */
+    static final int CHECKPOINT_BYTES = 16 << 10;
+
     private final Path directory;
     private final IndexMemory memory;
 
@@ -59,18 +66,25 @@ final class TopicIndex implements IndexMemory.Index, AutoCloseable {
 
     /** Adds the next readable event. */
     void add(int[] keys, long offset, long eventEnd) {
-        if (size + keys.length > MAX_BUFFERED_ENTRIES
+        if (size + keys.length >= MAX_BUFFERED_ENTRIES
                 || eventEnd - bufferStart >= Integer.MAX_VALUE) {
             end = offset;
             shrink();
         }
         for (int key : keys) {
-            if (size == buffer.length) {
-                resize(Math.max(16, 2 * size));
-            }
-            buffer[size++] = entry(key, offset - bufferStart);
+            addEntry(key, offset);
+        }
+        if (offset / CHECKPOINT_BYTES != eventEnd / CHECKPOINT_BYTES) {
+            addEntry(TopicKeys.ANY, offset);
         }
         end = eventEnd;
+    }
+
+    private void addEntry(int key, long offset) {
+        if (size == buffer.length) {
+            resize(Math.max(16, 2 * size));
+        }
+        buffer[size++] = entry(key, offset - bufferStart);
     }
 
     private static long entry(int key, long distance) {

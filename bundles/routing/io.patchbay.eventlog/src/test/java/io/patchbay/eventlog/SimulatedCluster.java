@@ -341,18 +341,25 @@ final class SimulatedCluster implements AutoCloseable {
         }
 
         CompletableFuture<EventPage> read(String position, TopicReader reader, Duration wait) {
-            return service.read(
-                    new ReadRequest(
-                            List.of(log),
-                            reader.match,
-                            reader.pattern,
-                            position,
-                            null,
-                            1000,
-                            wait,
-                            null,
-                            RealmQuotas.NONE),
-                    reader);
+            return service.read(request(position, reader, wait), reader);
+        }
+
+        CompletableFuture<EventPage> readBefore(String position, int count, TopicReader reader) {
+            ReadRequest read = request(ReadRequest.LATEST, reader, Duration.ZERO);
+            return service.read(new BackwardRequest(read, Position.parse(position), count), reader);
+        }
+
+        private ReadRequest request(String position, TopicReader reader, Duration wait) {
+            return new ReadRequest(
+                    List.of(log),
+                    reader.match,
+                    reader.pattern,
+                    position,
+                    null,
+                    1000,
+                    wait,
+                    null,
+                    RealmQuotas.NONE);
         }
 
         boolean isReady() {
