@@ -40,8 +40,10 @@ import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.repository.SecurityRepository;
+import io.patchbay.serializer.cbor.CborSerializer;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
+import io.patchbay.serializer.ubjson.UbjsonSerializer;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.concurrent.HybridLogicalClock;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -89,6 +91,8 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     public static final String REALM = "realm1";
     public static final Serializer JSON = new JsonSerializer();
     public static final Serializer MSGPACK = new MsgPackSerializer();
+    private static final List<Serializer> SERIALIZERS =
+            List.of(JSON, MSGPACK, new CborSerializer(), new UbjsonSerializer());
 
     /** A realm that grants all permissions to every client. */
     public static final String OPEN_REALM =
@@ -493,7 +497,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
 
     @Override
     public Collection<Serializer> serializers() {
-        return List.of(JSON, MSGPACK);
+        return SERIALIZERS;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.patchbay.eventlog;
 
 import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.session.WampException;
+import io.patchbay.eventlog.EventFormatter.Shape;
 import io.patchbay.spi.history.HistoryCall;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
@@ -12,18 +13,14 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.ValueWriter;
 
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * Answers a call of {@code wamp.history.read} or {@code wamp.subscription.get_events} from this
@@ -32,18 +29,6 @@ import java.util.function.Function;
  * <p>Specification: Advanced Profile, "Event History".
  */
 record ReadProcedures(EventLogService logs, HistoryCall call) {
-    private static final DateTimeFormatter TIMESTAMP =
-            new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
-
-    /** The heap size of the fields of an event in a result, in addition to its body. */
-    private static final int FIELD_BYTES = 512;
-
-    /** The shape of an event in a result. */
-    private interface Formatter {
-        /** Adds the fields that not all shapes have. */
-        void addFields(Map<String, Object> fields, LoggedEvent event, Dict details);
-    }
-
     void read(ReadRequest request) {
         String after = Objects.requireNonNullElse(request.after(), "");
         int length = request.topic().toString().length() + after.length();
@@ -117,11 +102,15 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
     private boolean tryRespond(EventPage page, Map<String, Object> otherFields) {
         try (DecodeBudget budget = call.openDecodeBudget()) {
             var result = new LinkedHashMap<String, Object>();
-            result.put("events", format(page, ReadProcedures::addPageFields, budget));
             result.put("position", page.position());
             result.put("more", page.hasMore());
             result.put("unreachable", page.unreachableNodes());
             result.putAll(otherFields);
+            var formatter = new EventFormatter(call, ReadProcedures::addPageFields, budget);
+            if (call.isSerialized()) {
+                return call.tryRespond(writer -> writePage(writer, formatter, page, result));
+            }
+            result.putFirst("events", formatter.toValues(page.events()));
             return call.tryRespond(Dict.EMPTY, Payload.of(result));
         } catch (DecodeLimitException e) {
             // A lack of memory must not make the reader skip the event.
@@ -132,6 +121,18 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
         }
     }
 
+    private static void writePage(
+            ValueWriter writer,
+            EventFormatter formatter,
+            EventPage page,
+            Map<String, Object> otherFields) {
+        writer.beginMap(1 + otherFields.size());
+        writer.writeKey("events");
+        formatter.write(writer, page.events());
+        EventFormatter.writeEntries(writer, otherFields);
+        writer.endMap();
+    }
+
     private static void addPageFields(Map<String, Object> fields, LoggedEvent event, Dict details) {
         fields.put("topic", event.topic().toString());
         fields.put("details", details.asMap());
@@ -140,15 +141,15 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
     void getEvents(LogId log, long subscription, MatchPolicy match) {
         boolean isCrossbar = call.realm().rules().conventions() == Conventions.CROSSBAR;
         EventQuery query = EventQuery.of(call, log, isCrossbar);
-        Formatter shape = isCrossbar ? this::addCrossbarFields : standardShape(subscription, match);
+        Shape shape = isCrossbar ? this::addCrossbarFields : standardShape(subscription, match);
         call.await(0, () -> logs.query(query, call), page -> respond(page, shape, isCrossbar));
     }
 
-    private void respond(EventPage page, Formatter shape, boolean isOneList) {
+    private void respond(EventPage page, Shape shape, boolean isOneList) {
         List<String> missing = page.unreachableNodes();
         Dict details = missing.isEmpty() ? Dict.EMPTY : Dict.of(NodeResults.UNANSWERED, missing);
         try (DecodeBudget budget = call.openDecodeBudget()) {
-            List<Object> events = format(page, shape, budget);
+            List<Object> events = new EventFormatter(call, shape, budget).toValues(page.events());
             Payload result = Payload.of(isOneList ? List.<Object>of(events) : events, Map.of());
             if (!call.tryRespond(details, result)) {
                 throw tooLarge();
@@ -158,7 +159,7 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
         }
     }
 
-    private static Formatter standardShape(long subscription, MatchPolicy match) {
+    private static Shape standardShape(long subscription, MatchPolicy match) {
         boolean isPattern = match != MatchPolicy.EXACT;
         return (fields, event, details) -> {
             Dict shown = isPattern ? details.with("topic", event.topic().toString()) : details;
@@ -176,24 +177,5 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
         fields.put("session_id", details.get("publisher"));
         fields.put("authid", details.get("publisher_authid"));
         fields.put("authrole", details.get("publisher_authrole"));
-    }
-
-    private List<Object> format(EventPage page, Formatter shape, DecodeBudget budget) {
-        var events = new ArrayList<Object>(page.events().size());
-        Function<LoggedEvent, HistoryCall.Content> decoder = call.decoder(budget);
-        var timestamps = new HashMap<Instant, String>();
-        for (LoggedEvent logged : page.events()) {
-            budget.charge(FIELD_BYTES);
-            HistoryCall.Content event = decoder.apply(logged);
-            Instant time = Instant.ofEpochMilli(logged.timeMillis());
-            var fields = new LinkedHashMap<String, Object>();
-            fields.put("timestamp", timestamps.computeIfAbsent(time, TIMESTAMP::format));
-            fields.put("publication", logged.publication());
-            shape.addFields(fields, logged, event.details());
-            fields.put("args", event.payload().args());
-            fields.put("kwargs", event.payload().kwargs());
-            events.add(fields);
-        }
-        return events;
     }
 }

@@ -2,10 +2,10 @@ package io.patchbay.spi.history;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.spi.realm.RealmSecurity;
-import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  */
 @ProviderType
 public interface HistoryCall extends EventReader {
-    /** The {@code EVENT.Details} that all subscribers have in common, and the payload. */
-    record Content(Dict details, DecodedPayload payload) {}
+    /** The {@code EVENT.Details} that all subscribers have in common, and the stored payload. */
+    record Content(Dict details, Payload payload) {}
 
     /** Returns an untrusted positional argument, or {@code null} if it is absent. */
     @Nullable Object argument(int index);
@@ -58,4 +58,13 @@ public interface HistoryCall extends EventReader {
 
     /** Ends the call with a result, or returns false if that is too large for the caller. */
     boolean tryRespond(Dict details, Payload result);
+
+    /** Returns whether the caller receives encoded messages, unlike one in this process. */
+    boolean isSerialized();
+
+    /**
+     * Like {@link #tryRespond(Dict, Payload)}, for a single positional result that is written
+     * directly in the caller's format. Requires {@link #isSerialized}.
+     */
+    boolean tryRespond(Consumer<ValueWriter> result);
 }

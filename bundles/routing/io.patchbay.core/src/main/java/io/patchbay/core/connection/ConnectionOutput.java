@@ -18,6 +18,7 @@ import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.DecodeBudget.Account;
 import io.patchbay.wamp.format.EncodeBudget;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,11 @@ final class ConnectionOutput implements SessionOutput {
         } finally {
             codec.release();
         }
+    }
+
+    @Override
+    public Format format() {
+        return codec.format();
     }
 
     @Override

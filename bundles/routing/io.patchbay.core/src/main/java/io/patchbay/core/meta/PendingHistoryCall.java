@@ -19,7 +19,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.Format;
-import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -109,12 +109,10 @@ final class PendingHistoryCall implements HistoryCall {
     @Override
     public Function<LoggedEvent, Content> decoder(DecodeBudget budget) {
         var installed = new HashMap<String, Format>();
-        var opened = new HashMap<Format, ValueReader>();
         Function<String, Format> formats = it -> installed.computeIfAbsent(it, this::requireFormat);
-        Function<Format, ValueReader> readers = it -> opened.computeIfAbsent(it, Format::newReader);
         return logged -> {
             HistoryEvent event = HistoryEvent.decode(logged, formats, budget);
-            return new Content(event.details(), event.payload().decode(budget, readers));
+            return new Content(event.details(), event.payload());
         };
     }
 
@@ -202,6 +200,16 @@ final class PendingHistoryCall implements HistoryCall {
             throw new MetaCallException(WampError.UNAVAILABLE, SessionMemory.EXHAUSTED);
         }
         return isSent;
+    }
+
+    @Override
+    public boolean isSerialized() {
+        return caller.output().format() != null;
+    }
+
+    @Override
+    public boolean tryRespond(Consumer<ValueWriter> result) {
+        return ResultEncoder.trySend(caller, result, payload -> tryRespond(Dict.EMPTY, payload));
     }
 
     private void fail(@Nullable Throwable cause) {

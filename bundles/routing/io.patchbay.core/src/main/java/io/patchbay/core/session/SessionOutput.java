@@ -4,6 +4,7 @@ import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public interface SessionOutput {
      *     encode it
      */
     boolean send(ToClient message);
+
+    /** Returns the format of a connection, or {@code null} for any other output. */
+    default @Nullable Format format() {
+        return null;
+    }
 
     /** Returns whether the send that has just failed lacked memory, so that a retry may succeed. */
     default boolean lackedMemory() {

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.HistoryCall;
 import io.patchbay.spi.history.LogId;
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -30,9 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -111,16 +116,115 @@ class HistoryReadTest {
         return client.next(Message.Error.class);
     }
 
+    private CompletableFuture<Payload> readInProcess() {
+        var arguments = Payload.of(List.of(TOPIC), Map.of("start", "earliest"));
+        try (LocalSession session = kit.local("staff")) {
+            var result = session.call(Uri.of(READ), Dict.EMPTY, arguments).toCompletableFuture();
+            await().until(
+                            () -> {
+                                kit.settle();
+                                return result.isDone();
+                            });
+            return result;
+        }
+    }
+
+    private void setMemoryLimit(long bytes) {
+        kit.nodes().forEach(node -> node.memory().setLimit(bytes));
+    }
+
     @Test
-    void refusesAReadWithoutAGapIfTheDecodedEventFindsNoMemory() {
+    void needsMemoryForDecodedEventOnlyIfCallerIsInProcess() {
         publish(Collections.nCopies(5000, Map.of()));
 
-        kit.nodes().forEach(node -> node.memory().setLimit(1 << 20));
-        assertThat(error(alice, "start", "earliest").error()).isEqualTo(WampError.UNAVAILABLE);
+        setMemoryLimit(1 << 20);
+        assertThat(read(alice, "start", "earliest").values).hasSize(1);
+        assertThat(((WampException) readInProcess().exceptionNow()).error())
+                .isEqualTo(WampError.UNAVAILABLE);
 
-        kit.nodes().forEach(node -> node.memory().setLimit(2 << 20));
-        assertThat(read(alice, "start", "earliest").values).hasSize(1);
-        assertThat(read(alice, "start", "earliest").values).hasSize(1);
+        setMemoryLimit(2 << 20);
+        assertThat(readInProcess()).isCompleted();
+        assertThat(readInProcess()).isCompleted();
+    }
+
+    @Test
+    void refusesAReadWithoutAGapIfTheEncodedEventFindsNoMemory() {
+        TestClient sender = kit.join(0, RouterKit.MSGPACK);
+        // In JSON, each of these characters takes six bytes.
+        Payload payload = Payload.of("\1".repeat(200_000));
+        sender.publish(TOPIC, Dict.of("acknowledge", true), payload);
+        sender.next(Message.Published.class);
+        TestClient reader = kit.join(1, RouterKit.JSON);
+
+        setMemoryLimit(1 << 20);
+        assertThat(error(reader, "start", "earliest").error()).isEqualTo(WampError.UNAVAILABLE);
+
+        setMemoryLimit(8 << 20);
+        for (int i = 0; i < 8; i++) {
+            assertThat(read(reader, "start", "earliest").values).isEqualTo(payload.args());
+        }
+    }
+
+    @Test
+    void replaysSameValuesAsLiveEventsForEveryPairOfSerializers() {
+        List<Object> values =
+                Arrays.asList(
+                        new byte[] {0, -1, 2},
+                        Long.MIN_VALUE,
+                        BigInteger.TWO.pow(64).subtract(BigInteger.ONE),
+                        BigInteger.TEN.pow(30),
+                        0.1,
+                        1.0,
+                        -1e300,
+                        Double.NaN,
+                        "ä\"€",
+                        null,
+                        Map.of("list", List.of(true)));
+        List<Payload> payloads =
+                List.of(
+                        Payload.EMPTY,
+                        Payload.of(values, Map.of()),
+                        Payload.of(List.of(), Map.of("k", values)));
+        List<TestClient> readers = kit.serializers().stream().map(it -> kit.join(1, it)).toList();
+        readers.forEach(reader -> reader.subscribe(TOPIC));
+        for (Serializer serializer : kit.serializers()) {
+            TestClient sender = kit.join(0, serializer);
+            for (Payload payload : payloads) {
+                sender.publish(TOPIC, Dict.of("acknowledge", true), payload);
+                sender.next(Message.Published.class);
+            }
+        }
+        Payload decoded = readInProcess().join();
+
+        for (TestClient reader : readers) {
+            List<String> live =
+                    reader.received(Message.Event.class).stream()
+                            .map(Message.Event::payload)
+                            .map(it -> DiagnosticNotation.of(List.of(it.args(), it.kwargs())))
+                            .toList();
+            call(reader, TOPIC, "start", "earliest");
+            Payload page = reader.next(Message.Result.class).payload();
+
+            assertThat(eventsOf(page))
+                    .hasSize(readers.size() * payloads.size())
+                    .map(it -> DiagnosticNotation.of(List.of(it.get("args"), it.get("kwargs"))))
+                    .isEqualTo(live);
+            assertThat(withoutPayloads(page)).isEqualTo(withoutPayloads(decoded));
+        }
+    }
+
+    private static List<Dict> eventsOf(Payload page) {
+        var events = (List<?>) ((Map<?, ?>) page.args().getFirst()).get("events");
+        return events.stream().map(event -> Dict.copyOf((Map<?, ?>) event)).toList();
+    }
+
+    private static Dict withoutPayloads(Payload page) {
+        return Dict.copyOf((Map<?, ?>) page.args().getFirst())
+                .with(
+                        "events",
+                        eventsOf(page).stream()
+                                .map(it -> it.without("args").without("kwargs").asMap())
+                                .toList());
     }
 
     @Test
