@@ -31,6 +31,7 @@
 
     <module>routing/io.patchbay.core</module>
     <module>routing/io.patchbay.eventlog</module>
+    <module>routing/io.patchbay.presence</module>
     <module>routing/io.patchbay.contracts</module>
 
     <module>transports/io.patchbay.http</module>

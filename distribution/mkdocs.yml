@@ -112,6 +112,7 @@ nav:
           - Shared registrations: reference/shared-registration.md
           - Sharded subscriptions: reference/sharded-subscription.md
           - Event history: reference/event-history.md
+          - Presence: reference/presence.md
           - Testaments: reference/testaments.md
           - Payload passthru mode: reference/payload-passthru.md
   - Decisions: decisions/README.md

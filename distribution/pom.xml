@@ -101,6 +101,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.endpoints</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.outbound</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.eventlog</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.presence</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.relay</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oauth2server</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oidcclient</artifactId></dependency>

@@ -109,6 +109,7 @@ class DependencyDirectionTest {
                     "io.patchbay.gateway.outbound",
                     "io.patchbay.relay",
                     "io.patchbay.eventlog",
+                    "io.patchbay.presence",
                     "io.patchbay.identity.oauth2server",
                     "io.patchbay.identity.oidcclient",
                     "io.patchbay.auth.ticket",

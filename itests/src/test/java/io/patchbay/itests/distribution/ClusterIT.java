@@ -21,11 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Tests routing and replication in a three-node cluster formed from one seed. */
+/** Tests routing, presence and replication in a three-node cluster formed from one seed. */
 @Tag("smoke")
 class ClusterIT {
     private static final String PROCEDURE = "com.example.where";
@@ -106,8 +108,10 @@ class ClusterIT {
         RouterProcess second = nodes.get(1);
         RouterProcess third = nodes.get(2);
         try (Client caller = client(second);
-                Client publisher = client(third)) {
+                Client publisher = client(third);
+                Client member = client(second)) {
             try (Client callee = callee(first, "first");
+                    Client remoteMember = client(first);
                     Client subscriber = client(first)) {
                 eventually().until(() -> call(caller).equals("first"));
                 long subscription = subscriber.subscribe(TOPIC);
@@ -125,8 +129,13 @@ class ClusterIT {
                 eventually().until(() -> canJoin(second, REALM) && canJoin(third, REALM));
                 assertUserChangesEndSessions(admin, second);
                 assertThat(callee.session()).isPositive();
+
+                enter(member, "second");
+                enter(remoteMember, "first");
+                eventually().until(() -> names(member).equals(Set.of("first", "second")));
                 first.kill();
             }
+            eventually().until(() -> names(member).equals(Set.of("second")));
             eventually().until(() -> call(caller).equals(""));
 
             addRealm(AdminClient.of(second), MISSED_REALM);
@@ -138,6 +147,23 @@ class ClusterIT {
             }
             eventually().until(() -> canJoin(first, MISSED_REALM));
         }
+    }
+
+    private static void enter(Client member, String name) throws IOException {
+        member.request(
+                Wamp.CALL, Map.of(), "wamp.presence.enter", List.of(TOPIC, Map.of("name", name)));
+        member.expect(Wamp.RESULT);
+    }
+
+    /** Returns the names of the members that are present in the topic. */
+    private static Set<Object> names(Client reader) throws IOException {
+        reader.request(Wamp.CALL, Map.of(), "wamp.presence.read", List.of(TOPIC));
+        var page = (Map<?, ?>) ((List<?>) reader.expect(Wamp.RESULT).get(3)).getFirst();
+        var names = new HashSet<Object>();
+        for (Object member : (List<?>) page.get("members")) {
+            names.add(((Map<?, ?>) ((Map<?, ?>) member).get("data")).get("name"));
+        }
+        return names;
     }
 
     private static Object event(Client subscriber) {

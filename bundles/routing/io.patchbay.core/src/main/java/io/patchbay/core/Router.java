@@ -15,6 +15,7 @@ import io.patchbay.core.connection.ServingGate;
 import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
+import io.patchbay.core.meta.PresenceBinding;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
@@ -25,6 +26,7 @@ import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.presence.PresenceService;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
@@ -85,10 +87,15 @@ public final class Router {
     private final RouterContext context =
             new RouterContext((realm, nanos) -> realms().countTaskTime(realm, nanos));
     private final EventLogBinding eventLogs = new EventLogBinding(context::serializer);
+    private final AtomicReference<@Nullable PresenceBinding> presence = new AtomicReference<>();
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =
             new RealmRegistry(
-                    context.memory(), eventLogs, peerNodes, MetaEvents::new, MetaApi::new);
+                    context.memory(),
+                    eventLogs,
+                    peerNodes,
+                    MetaEvents::new,
+                    realm -> new MetaApi(realm, presence::get));
     private final AtomicReference<@Nullable Store> records = new AtomicReference<>();
     private final HandshakeService handshakeService;
     private final ClientConnections connections;
@@ -181,6 +188,18 @@ public final class Router {
 
     void removeEventLogs(EventLogs service) {
         eventLogs.unbind(service);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void addPresence(PresenceService service) {
+        // The loop stays acquired, because it lives as long as this router.
+        presence.set(new PresenceBinding(service, context, context.acquireLoop(localLoop)));
+        realms.all().forEach(realm -> realm.meta().onPresenceServiceChanged());
+    }
+
+    void removePresence(PresenceService service) {
+        presence.updateAndGet(bound -> bound != null && bound.service() == service ? null : bound);
+        realms.all().forEach(realm -> realm.meta().onPresenceServiceChanged());
     }
 
     /** Binds the store, which tells whether this node has caught up with the others. */

@@ -23,6 +23,7 @@ import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,12 @@ class HeapAccountingIT {
         EVENT_LOOP_OF_OTHER_NODE,
         /** The other node stays connected, but reads nothing. */
         SLOW_PEER
+    }
+
+    @BeforeEach
+    void startPresence() {
+        near.setPresenceRunning(true);
+        far.setPresenceRunning(true);
     }
 
     @AfterEach
@@ -313,12 +320,16 @@ class HeapAccountingIT {
                 switch (procedure) {
                     case "wamp.history.read", "wamp.session.add_testament" ->
                             List.of("app.log", List.of(argument));
+                    case "wamp.presence.enter" -> List.of("app.log", Map.of("a", argument));
+                    case "wamp.presence.leave", "wamp.presence.read" -> List.of("app.log");
                     case "wamp.session.modify_details" ->
                             List.of(caller.session(), Map.of("a", argument));
                     case "wamp.session.count", "wamp.session.list" -> List.of(argument);
                     default -> List.of(1L, argument);
                 };
-        var payload = Payload.of(args, Map.of("unknown", keyword));
+        // Presence rejects unknown keywords, so it gets only the expensive one.
+        boolean omitsKeyword = procedure.startsWith("wamp.presence.") && keyword instanceof Long;
+        var payload = Payload.of(args, omitsKeyword ? Map.of() : Map.of("unknown", keyword));
         return sending(caller, new Message.Call(1, options, Uri.of(procedure), payload));
     }
 

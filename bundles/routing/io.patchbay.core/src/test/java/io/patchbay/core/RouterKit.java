@@ -23,6 +23,7 @@ import io.patchbay.core.intercept.InterceptorTable;
 import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
+import io.patchbay.core.meta.PresenceBinding;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
@@ -30,6 +31,7 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.runtime.TimerWheel;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.presence.PresenceComponent;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -110,9 +112,15 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
             """;
 
     private final EventLogBinding eventLogs = new EventLogBinding(this::serializer);
+    private @Nullable PresenceBinding presence;
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final RealmRegistry realms =
-            new RealmRegistry(memory, eventLogs, peerNodes, MetaEvents::new, MetaApi::new);
+            new RealmRegistry(
+                    memory,
+                    eventLogs,
+                    peerNodes,
+                    MetaEvents::new,
+                    realm -> new MetaApi(realm, this::presence));
     private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
     private final RouterCounters counters = new RouterCounters();
 
@@ -300,6 +308,18 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         var nodes = new ArrayList<>(otherNodes);
         nodes.addFirst(this);
         return nodes;
+    }
+
+    private @Nullable PresenceBinding presence() {
+        return presence;
+    }
+
+    /** Starts a new presence service on this node, or stops it. */
+    public void setPresenceRunning(boolean isRunning) {
+        LoopState last = state(loops.size() - 1);
+        presence = isRunning ? new PresenceBinding(new PresenceComponent(), this, last) : null;
+        realms.all().forEach(realm -> realm.meta().onPresenceServiceChanged());
+        settle();
     }
 
     public EventLogBinding eventLogs() {
@@ -617,7 +637,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         }
         locals.forEach(LocalSession::close);
         authProcedures.disconnect();
-        settle();
+        setPresenceRunning(false); // its lists outlast their readers by some seconds
         unlink();
         otherNodes.forEach(RouterKit::unlink);
         otherNodes.forEach(RouterKit::close);

@@ -206,6 +206,7 @@ class SharedThreadTimeIT {
             logs = new EventLogFixture(kit, directory);
             kit.addAuthMethod("ticket", ScriptedAuth.challenging("staff"));
             kit.realms(realmFile());
+            kit.setPresenceRunning(true);
             refill();
             retainAll("app.retained.", RETAIN);
             for (int i = 0; i < size / 2; i++) {
@@ -243,6 +244,8 @@ class SharedThreadTimeIT {
                 TestClient member = kit.join();
                 subscription = member.subscribe(TOPIC);
                 registration = member.register(PROCEDURE, SHARED);
+                member.call("wamp.presence.enter", TOPIC);
+                member.next(Message.Result.class);
                 members.add(new Member(member.session(), member.connection()));
                 kit.untrack(member);
             }
@@ -349,8 +352,19 @@ class SharedThreadTimeIT {
             return owner.next(Message.Invocation.class).request();
         }
 
+        /** Uses the topic that all members have entered. */
+        private Runnable preparePresenceCall(String procedure) {
+            if (procedure.endsWith(".leave")) {
+                owner.call("wamp.presence.enter", TOPIC);
+            }
+            return () -> owner.call(procedure, TOPIC);
+        }
+
         /** Asks for one page, because a response is encoded in one step. */
         Runnable prepareMetaCall(String procedure) {
+            if (procedure.startsWith("wamp.presence.")) {
+                return preparePresenceCall(procedure);
+            }
             long member = members.getLast().session();
             Object entry = procedure.startsWith("wamp.registration") ? registration : subscription;
             List<Object> args =

@@ -105,7 +105,8 @@ public final class Dealer {
         var validator = RequestValidator.of(caller, message);
 
         if (!validator.validateOrReject(procedure)
-                || !validator.authorizeOrReject(Action.CALL, procedure)) {
+                || (builtIns.get().requiresCallGrant(procedure)
+                        && !validator.authorizeOrReject(Action.CALL, procedure))) {
             return;
         }
         CallOptions options = CallOptions.of(message.options());

@@ -84,7 +84,7 @@ final class HistoryAccess {
                 event ->
                         match.matches(topic, event.topic())
                                 && HistoryEvent.isAddressedTo(event, caller, permissions),
-                () -> checkStillGranted(caller, match, topic),
+                () -> checkStillGranted(realm, caller, match, topic),
                 (service, pending) -> service.read(pending, logs, match, topic));
     }
 
@@ -108,13 +108,12 @@ final class HistoryAccess {
                 event ->
                         match.matches(topic, event.topic())
                                 && HistoryEvent.isVisibleTo(event, caller, permissions),
-                () -> checkStillGranted(call.caller(), match, topic),
+                () -> checkStillGranted(realm, call.caller(), match, topic),
                 (service, pending) -> service.getEvents(pending, log, subscription, match));
     }
 
     /** Runs a task if the caller may subscribe to the pattern, and otherwise rejects the call. */
-    private static void whenAuthorized(
-            MetaCall call, MatchPolicy match, Uri pattern, Runnable task) {
+    static void whenAuthorized(MetaCall call, MatchPolicy match, Uri pattern, Runnable task) {
         Runnable authorized =
                 () -> {
                     if (call.passes(it -> it.authorizeOrReject(Action.SUBSCRIBE, pattern, match))) {
@@ -126,7 +125,8 @@ final class HistoryAccess {
     }
 
     /** Applies a revocation during the wait, as it would end a subscription. */
-    private void checkStillGranted(RouterSession caller, MatchPolicy match, Uri pattern) {
+    static void checkStillGranted(
+            Realm realm, RouterSession caller, MatchPolicy match, Uri pattern) {
         if (caller.isTrusted()) {
             return;
         }

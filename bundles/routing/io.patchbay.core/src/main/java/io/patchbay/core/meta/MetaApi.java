@@ -16,10 +16,12 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The meta procedures of one realm. The router implements them, but they are called and authorized
@@ -39,10 +41,22 @@ public final class MetaApi implements RealmMetaApi {
 
     private final Testaments testaments;
     private final HistoryAccess history;
+    private final PresenceAccess presence;
+
+    /** Needs no feature, and no grant apart from that for the topic. */
+    private final Map<Uri, MetaProcedure> presenceProcedures;
 
     private record Entry(Feature feature, MetaProcedure procedure) {}
 
+    /** Creates the meta API of a router without presence. */
     public MetaApi(Realm realm) {
+        this(realm, () -> null);
+    }
+
+    /**
+     * @param presenceBinding supplies the current binding, or {@code null} without a service
+     */
+    public MetaApi(Realm realm, Supplier<@Nullable PresenceBinding> presenceBinding) {
         this.realm = realm;
         this.testaments = new Testaments(realm);
         nodeQueries.put(
@@ -58,6 +72,29 @@ public final class MetaApi implements RealmMetaApi {
         add(Feature.SUBSCRIPTION_META_API, "wamp.subscription.", subscriptions.byName());
         this.history = new HistoryAccess(realm, subscriptions);
         add(Feature.EVENT_HISTORY, "wamp.", history.byName());
+        this.presence = new PresenceAccess(realm, presenceBinding);
+        this.presenceProcedures = new HashMap<>(presence.byUri());
+        nodeQueries.put(PresenceAccess.READ_LOCAL, presence::readLocal);
+    }
+
+    @Override
+    public boolean requiresCallGrant(Uri procedure) {
+        return !procedure.isReserved() || !presenceProcedures.containsKey(procedure);
+    }
+
+    @Override
+    public void onPresenceServiceChanged() {
+        presence.closeOutdatedHost();
+    }
+
+    @Override
+    public Iterator<Uri> enteredTopics(RouterSession session) {
+        return presence.enteredTopics(session);
+    }
+
+    @Override
+    public void leaveTopic(RouterSession session, Uri topic) {
+        presence.leave(session, topic);
     }
 
     @Override
@@ -73,6 +110,7 @@ public final class MetaApi implements RealmMetaApi {
     @Override
     public void releaseMemory() {
         testaments.releaseMemory();
+        presence.closeOutdatedHost();
     }
 
     private void add(Feature feature, String prefix, Map<String, MetaProcedure> byName) {
@@ -110,6 +148,7 @@ public final class MetaApi implements RealmMetaApi {
     @Override
     public void cancel(RouterSession caller, long request) {
         history.cancel(caller, request);
+        presence.cancel(caller, request);
     }
 
     /** Returns a procedure that also runs the call on the other nodes, if it needs their state. */
@@ -142,11 +181,19 @@ public final class MetaApi implements RealmMetaApi {
 
     /** Returns the URIs of the procedures that clients can call. */
     public Set<Uri> procedures() {
-        return Collections.unmodifiableSet(procedures.keySet());
+        var all = new HashSet<>(procedures.keySet());
+        all.addAll(presenceProcedures.keySet());
+        return all;
     }
 
     private @Nullable MetaProcedure find(Uri uri) {
-        Entry entry = uri.isReserved() ? procedures.get(uri) : null;
-        return entry != null && realm.policy().isEnabled(entry.feature) ? entry.procedure : null;
+        if (!uri.isReserved()) {
+            return null;
+        }
+        Entry entry = procedures.get(uri);
+        if (entry == null) {
+            return presenceProcedures.get(uri);
+        }
+        return realm.policy().isEnabled(entry.feature) ? entry.procedure : null;
     }
 }

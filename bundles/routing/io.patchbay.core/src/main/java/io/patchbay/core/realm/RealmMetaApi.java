@@ -4,8 +4,10 @@ import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
+import java.util.Iterator;
 
 /** The meta API of a realm, as seen by the dealer and by other nodes. Thread-safe. */
 public interface RealmMetaApi extends BuiltInProcedures {
@@ -19,6 +21,15 @@ public interface RealmMetaApi extends BuiltInProcedures {
 
     /** Stops charging the state held for other nodes, because the realm is closing. */
     void releaseMemory();
+
+    /** Called after the presence service has been bound or unbound. */
+    void onPresenceServiceChanged();
+
+    /** Returns a weakly consistent iterator over the topics in which a session is present. */
+    Iterator<Uri> enteredTopics(RouterSession session);
+
+    /** Ends the presence of a session in a topic. Runs on the session's event loop. */
+    void leaveTopic(RouterSession session, Uri topic);
 
     /** Called when all channels to a node are ready. */
     void onNodeReachable(Node node);

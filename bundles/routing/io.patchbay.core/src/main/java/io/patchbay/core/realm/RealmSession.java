@@ -75,6 +75,10 @@ public final class RealmSession implements OutboundQueue.GapListener {
         this.requestQueue = new RequestQueue(session);
     }
 
+    Realm realm() {
+        return realm;
+    }
+
     /** Thread-safe. */
     public RouterSession session() {
         return session;
@@ -355,6 +359,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
         try {
             return switch (message) {
                 case Message.Call m when isRenewal(m) -> null;
+                case Message.Call m when !realm.meta().requiresCallGrant(m.procedure()) -> null;
                 case Message.Call m when dealerSession.calls().get(m.request()) == null ->
                         session.authorizationRequest(
                                 Action.CALL, m.procedure(), MatchPolicy.EXACT, m.options());

@@ -15,6 +15,7 @@ import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,9 @@ import java.util.Iterator;
 import java.util.function.BooleanSupplier;
 
 /**
- * Incrementally revokes the subscriptions and registrations that a session's grants or realm no
- * longer allow, or that a new authorizer denies. Other authorizers are not asked again: they can
- * only restrict the grants. Confined to the session's event loop.
+ * Incrementally revokes the subscriptions, registrations and presence that a session's grants or
+ * realm no longer allow, or that a new authorizer denies. Other authorizers are not asked again:
+ * they can only restrict the grants. Confined to the session's event loop.
  */
 final class ReauthorizationTask {
     private static final Logger LOG = LoggerFactory.getLogger(ReauthorizationTask.class);
@@ -42,6 +43,7 @@ final class ReauthorizationTask {
     private final @Nullable Authorizer added;
     private Iterator<Subscriber> subscriptions;
     private Iterator<Callee> registrations;
+    private Iterator<Uri> enteredTopics;
 
     /** Whether a change has arrived that the entries which were already visited have missed. */
     private boolean mustRepeat;
@@ -58,6 +60,7 @@ final class ReauthorizationTask {
     private void rewind() {
         subscriptions = member.brokerSession().subscriptions().values().iterator();
         registrations = member.dealerSession().registrations().values().iterator();
+        enteredTopics = member.realm().meta().enteredTopics(session);
     }
 
     /** Reauthorizes one session. A typical session is checked at once. */
@@ -127,7 +130,7 @@ final class ReauthorizationTask {
     private boolean hasMore() {
         return session.isOpen()
                 && !session.isTrusted()
-                && (subscriptions.hasNext() || registrations.hasNext());
+                && (subscriptions.hasNext() || registrations.hasNext() || enteredTopics.hasNext());
     }
 
     private boolean step(int maxWork) {
@@ -142,6 +145,12 @@ final class ReauthorizationTask {
                 if (!isAllowed(entry, permissions)) {
                     member.revokeSubscription(entry.id(), REASON);
                 }
+            } else if (enteredTopics.hasNext()) {
+                Uri topic = enteredTopics.next();
+                work++;
+                if (!mayBePresent(topic, permissions)) {
+                    member.realm().meta().leaveTopic(session, topic);
+                }
             } else {
                 Callee callee = registrations.next();
                 work += weight(callee.registration());
@@ -155,7 +164,7 @@ final class ReauthorizationTask {
 
     private boolean isAllowed(Subscription entry, SessionPermissions permissions) {
         if (added != null) {
-            return !denies(added, Action.SUBSCRIBE, entry);
+            return !denies(added, Action.SUBSCRIBE, entry.uri(), entry.match());
         }
         return isEnabled(entry, Feature.PATTERN_BASED_SUBSCRIPTION)
                 && permissions.isGranted(Action.SUBSCRIBE, entry.uri(), entry.match());
@@ -164,17 +173,24 @@ final class ReauthorizationTask {
     private boolean isAllowed(Callee callee, SessionPermissions permissions) {
         Registration entry = callee.registration();
         if (added != null) {
-            return !denies(added, Action.REGISTER, entry);
+            return !denies(added, Action.REGISTER, entry.uri(), entry.match());
         }
         return isEnabled(entry, Feature.PATTERN_BASED_REGISTRATION)
                 && callee.isGrantedBy(permissions);
     }
 
+    private boolean mayBePresent(Uri topic, SessionPermissions permissions) {
+        if (added != null) {
+            return !denies(added, Action.PUBLISH, topic, MatchPolicy.EXACT);
+        }
+        return session.policy().mayDisclosePublishers()
+                && permissions.isGranted(Action.PUBLISH, topic, MatchPolicy.EXACT);
+    }
+
     /** A failure is not a denial, because clients do not restore what was revoked. */
-    private boolean denies(Authorizer authorizer, Action action, RegistryEntry entry) {
+    private boolean denies(Authorizer authorizer, Action action, Uri uri, MatchPolicy match) {
         try {
-            return authorizer.authorize(session, action, entry.uri(), entry.match())
-                    == Decision.DENY;
+            return authorizer.authorize(session, action, uri, match) == Decision.DENY;
         } catch (RuntimeException e) {
             PluginGuard.logFailure(LOG, "Authorizer failed; keeping the route", authorizer, e);
             return false;

@@ -401,6 +401,31 @@ class DynamicAuthorizationTest {
         client.next(Message.Event.class);
     }
 
+    @Test
+    void asksAuthorizerOnlyAboutTheTopicOfPresence() {
+        kit.setPresenceRunning(true);
+
+        client.call("wamp.presence.enter", "com.room");
+        backend.yield(nextInvocation().request(), false);
+        assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.NOT_AUTHORIZED);
+
+        client.call("wamp.presence.read", "com.room");
+        backend.yield(nextInvocation().request(), true);
+        client.next(Message.Result.class);
+    }
+
+    @Test
+    void doesNotEnterATopicThatWasLeftDuringTheAuthorization() {
+        kit.setPresenceRunning(true);
+        client.call("wamp.presence.enter", "com.room");
+        client.call("wamp.presence.leave", "com.room");
+        client.next(Message.Result.class);
+
+        backend.yield(nextInvocation().request(), true);
+
+        assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
+    }
+
     private static String withRoleAuthorizer() {
         return REALM.replace(
                         "\"dynamic_authorizer\": \"com.example.authorize\"",
