@@ -1,9 +1,8 @@
 package io.patchbay.itests.architecture;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.patchbay.itests.architecture.ForbiddenCalls.forbid;
 
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -14,18 +13,12 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.ValueReader;
 
-import java.util.List;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-
 /**
  * Requires the shipped bundles to decode with a budget that draws on a memory account. Each rule
  * lists the exempt classes, with the reason that no client can exhaust the heap through them.
  */
 @AnalyzeClasses(packages = "io.patchbay", importOptions = ImportOption.DoNotIncludeTests.class)
 class DecodingRulesTest {
-    private static final String NOT_SHIPPED =
-            "io\\.patchbay\\.(cli|launcher|migration|testkit|testsupport|itests|bench)\\..*";
     private static final String PARSER_LIBRARIES =
             "(com\\.fasterxml\\.jackson|com\\.nimbusds|net\\.minidev|org\\.yaml|org\\.snakeyaml|io\\.swagger|io\\.modelcontextprotocol)\\..*";
     private static final String PARSER_METHODS =
@@ -151,29 +144,4 @@ class DecodingRulesTest {
     }
 
     /** Checks calls and method references, except for those of a class to itself. */
-    private static void forbid(
-            JavaClasses classes, Predicate<CodeUnitAccessTarget> isForbidden, String... exempt) {
-        var violations = new TreeSet<String>();
-        var unused = new TreeSet<>(List.of(exempt));
-        for (JavaClass origin : classes) {
-            if (origin.getName().matches(NOT_SHIPPED)) {
-                continue;
-            }
-            String name = origin.getName().replaceAll(".*\\.|\\$.*", "");
-            for (var access : origin.getCodeUnitAccessesFromSelf()) {
-                if (isForbidden.test(access.getTarget())
-                        && !access.getTargetOwner().equals(origin)) {
-                    unused.remove(name);
-                    if (!List.of(exempt).contains(name)) {
-                        violations.add(
-                                access.getTarget().getName()
-                                        + " "
-                                        + access.getSourceCodeLocation());
-                    }
-                }
-            }
-        }
-        assertThat(violations).as("decoding without an account").isEmpty();
-        assertThat(unused).as("exemptions that are not needed").isEmpty();
-    }
 }

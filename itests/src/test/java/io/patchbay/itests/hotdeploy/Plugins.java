@@ -145,6 +145,10 @@ final class Plugins {
         } catch (ConditionTimeoutException e) {
             throw new AssertionError("class loaders have leaked; see " + dumpHeap(), e);
         }
+        List<String> remaining = uncollectedLoaders();
+        if (!remaining.isEmpty()) {
+            System.out.println("Tolerating the leak of " + remaining + "; see " + dumpHeap());
+        }
     }
 
     private static List<String> uncollectedLoaders(String... tolerated) {

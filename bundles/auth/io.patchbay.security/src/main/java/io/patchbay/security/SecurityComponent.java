@@ -31,6 +31,7 @@ import io.patchbay.spi.store.Store;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.spi.token.TokenSubject;
 import io.patchbay.spi.token.TokenVerifier;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.Payload;
@@ -105,8 +106,7 @@ public final class SecurityComponent
     private final SecurityRepository repository;
     private final Path baseDir;
     private final ScheduledExecutorService worker =
-            Executors.newSingleThreadScheduledExecutor(
-                    task -> Thread.ofPlatform().name("patchbay-security").daemon().unstarted(task));
+            Executors.newSingleThreadScheduledExecutor(Threads.factory("patchbay-security"));
 
     private final LiveSettings<SecuritySettings> liveSettings;
     private final AuthenticationServices authentication;

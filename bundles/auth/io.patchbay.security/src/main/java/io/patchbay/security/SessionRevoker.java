@@ -9,6 +9,7 @@ import io.patchbay.security.realm.TokenSessionCloser;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.security.token.TokenRevoker;
 import io.patchbay.spi.session.SessionTerminator;
+import io.patchbay.support.concurrent.Threads;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,7 @@ import java.util.concurrent.TimeUnit;
 final class SessionRevoker implements AutoCloseable {
     /** Its own thread, so that loading the realm file cannot delay a revocation. */
     private final ScheduledExecutorService sweeper =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("patchbay-security-tokens").daemon().factory());
+            Executors.newSingleThreadScheduledExecutor(Threads.factory("patchbay-security-tokens"));
 
     private final TokenRevoker tokenRevoker;
     private final SessionCloser userSessions;

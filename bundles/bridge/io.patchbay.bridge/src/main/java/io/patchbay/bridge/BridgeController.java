@@ -5,6 +5,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.concurrent.Threads;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +42,7 @@ final class BridgeController {
     private static final long WORKER_STOP_TIMEOUT_S = 1;
 
     private final ScheduledExecutorService worker =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("patchbay-bridge").daemon().factory());
+            Executors.newSingleThreadScheduledExecutor(Threads.factory("patchbay-bridge"));
     private final BridgeConfiguration configuration;
     private final BridgeSpecRepository specs;
     private final LinkAndMappingManager bridges;

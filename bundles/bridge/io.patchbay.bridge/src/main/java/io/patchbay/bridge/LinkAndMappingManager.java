@@ -23,6 +23,7 @@ import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.spi.deploy.UpdateCheck;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.health.ProblemKind;
@@ -900,9 +901,7 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     /** Uses up to a thread per item, so that the timeouts of hanging connectors do not add up. */
     static <T> void closeConcurrently(Collection<T> items, Consumer<T> close) {
-        try (var threads =
-                Executors.newCachedThreadPool(
-                        Thread.ofPlatform().daemon().name("bridge-stop").factory())) {
+        try (var threads = Executors.newCachedThreadPool(Threads.factory("bridge-stop"))) {
             items.forEach(item -> threads.execute(() -> close.accept(item)));
         }
     }

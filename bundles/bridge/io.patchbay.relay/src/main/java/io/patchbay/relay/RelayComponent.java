@@ -15,6 +15,7 @@ import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.session.RawSessions;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.transport.ClientTransport;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.metrics.ScopedSink;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.LiveSettings;
@@ -62,8 +63,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     private static final List<String> PREFERRED_FORMATS = List.of("msgpack", "cbor", "json");
 
     private final ExecutorService worker =
-            Executors.newSingleThreadExecutor(
-                    task -> Thread.ofPlatform().name("patchbay-relay").daemon().unstarted(task));
+            Executors.newSingleThreadExecutor(Threads.factory("patchbay-relay"));
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final SpecRepository<RelaySpec> specs;
     private final LiveSettings<RelaySettings> settings = new LiveSettings<>(RelaySettings.class);

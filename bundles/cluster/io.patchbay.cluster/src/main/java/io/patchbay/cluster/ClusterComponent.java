@@ -31,6 +31,7 @@ import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.ProtocolVersions;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.WampError;
@@ -170,10 +171,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                         new DecommissionHost(),
                         base.resolve("data"),
                         Executors.newSingleThreadScheduledExecutor(
-                                Thread.ofPlatform()
-                                        .name("patchbay-decommission")
-                                        .daemon()
-                                        .factory()));
+                                Threads.factory("patchbay-decommission")));
         applyDecommissionState();
         modified(properties);
         decommission.resume();
@@ -309,7 +307,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     /** Closing the links blocks, so it needs a thread of its own. */
     private void onPaused(MembershipRuntime runtime) {
-        Thread.ofPlatform().name("patchbay-cluster-rejoin").start(() -> rejoin(runtime));
+        Threads.start("patchbay-cluster-rejoin", () -> rejoin(runtime));
     }
 
     private synchronized void rejoin(MembershipRuntime runtime) {
@@ -363,7 +361,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                         LOG.error("Failed to stop the OSGi framework", e);
                     }
                 };
-        Thread.ofPlatform().name("patchbay-cluster-stop").start(stop);
+        Threads.start("patchbay-cluster-stop", stop);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.patchbay.store;
 
 import io.patchbay.spi.store.BackupSummary;
 import io.patchbay.spi.store.StoreException;
+import io.patchbay.support.concurrent.Threads;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class BackupRunner {
     CompletionStage<BackupSummary> run(Callable<BackupSummary> operation) {
         var done = new CompletableFuture<BackupSummary>();
         if (running.compareAndSet(false, true)) {
-            Thread.ofPlatform().daemon().name("patchbay-backup").start(() -> run(operation, done));
+            Threads.start("patchbay-backup", () -> run(operation, done));
         } else {
             done.completeExceptionally(failure("another backup or restore is in progress", null));
         }

@@ -11,6 +11,7 @@ import io.patchbay.store.file.CorruptStoreException;
 import io.patchbay.store.file.Database;
 import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
@@ -68,7 +69,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private final CompletableFuture<Void> repairWarning = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final BackupRunner backups = new BackupRunner(counters);
-    private final Thread thread = new Thread(this::run, "patchbay-store");
+    private final Thread thread = Threads.create("patchbay-store", this::run);
 
     /** Absent until damaged files have been replaced. */
     private @Nullable Database database;

@@ -4,6 +4,7 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.spi.store.LocalStore;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.reload.LiveSettings;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     private final BundleContext bundle;
     private volatile boolean isDeactivated;
     private final LiveSettings<StoreSettings> settings;
-    private Thread loaderThread = new Thread();
+    private Thread loaderThread = Threads.create("patchbay-store-load", () -> {});
     private volatile @Nullable DurableStore store;
     private volatile @Nullable String notReadyReason;
     private volatile @Nullable ServiceRegistration<LocalStore> registration;
@@ -73,7 +74,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
 
     private void load(StoreSettings newSettings) {
         notReadyReason = "the store is being loaded";
-        loaderThread = new Thread(() -> open(newSettings), "patchbay-store-load");
+        loaderThread = Threads.create("patchbay-store-load", () -> open(newSettings));
         loaderThread.start();
     }
 

@@ -1,5 +1,7 @@
 package io.patchbay.staticfiles;
 
+import io.patchbay.support.concurrent.Threads;
+
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -20,7 +22,7 @@ final class FileExecutor implements Executor, AutoCloseable {
                     30,
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().daemon().name("patchbay-static-", 0).factory());
+                    Threads.factory("patchbay-static"));
 
     FileExecutor() {
         pool.allowCoreThreadTimeOut(true);

@@ -19,6 +19,7 @@ import io.patchbay.deployer.repository.InvalidBundleException;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.spi.deploy.UpdateCheck.Failure;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 import io.patchbay.support.health.ProblemKind;
@@ -91,8 +92,7 @@ final class Deployer implements StartupVerifier.Bundles {
     private final Semaphore wakeUp = new Semaphore(0);
     private final Checkpoints checkpoints;
     private final StartupVerifier verifier;
-    private final Thread verification =
-            Thread.ofPlatform().daemon().name("patchbay-verification").unstarted(this::verify);
+    private final Thread verification = Threads.create("patchbay-verification", this::verify);
 
     private final Map<String, InstalledBundle> running = new TreeMap<>();
     private final Map<String, Change> changes = new HashMap<>();
@@ -165,7 +165,7 @@ final class Deployer implements StartupVerifier.Bundles {
                     }
                 });
         wakeUp.release();
-        Thread.ofPlatform().daemon().name("patchbay-deployer").start(() -> coordinate(onChange));
+        Threads.start("patchbay-deployer", () -> coordinate(onChange));
         verification.start();
     }
 
@@ -369,11 +369,7 @@ final class Deployer implements StartupVerifier.Bundles {
                 return;
             }
             Duration maxWait = isExclusive(change) ? timeout.get() : PLUGIN_GRACE;
-            Thread deployment =
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("patchbay-deployment")
-                            .start(() -> execute(change));
+            Thread deployment = Threads.start("patchbay-deployment", () -> execute(change));
             if (!RunningTimeout.join(deployment, maxWait)) {
                 LOG.warn(
                         "Bundle {} is still starting or stopping after {} s; continuing with the other bundles",

@@ -7,6 +7,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.framework.ComponentInspector;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
@@ -64,7 +65,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
     private final ProblemReporter clusterProblems = new ProblemReporter();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("patchbay-bundle-comparison").factory());
+                    Threads.factory("patchbay-bundle-comparison"));
     private final Deployer deployer;
     private final LiveSettings<DeployerSettings> settings =
             new LiveSettings<>(DeployerSettings.class);

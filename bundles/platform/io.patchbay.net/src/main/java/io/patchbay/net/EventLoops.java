@@ -16,6 +16,7 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.support.concurrent.LoopWatchdog;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
@@ -72,7 +73,7 @@ public final class EventLoops implements MetricSource {
         int count = loopCount(settings.threads(), MemoryPolicy.maxEventLoops());
         // Routing holds a message twice: as it was received, and detached.
         var largeMessages = new LargeMessageLimiter(MemoryPolicy.DOCUMENT.bytes() / 2);
-        var threads = new DefaultThreadFactory("patchbay-loop", true);
+        var threads = Threads.detached(new DefaultThreadFactory("patchbay-loop"));
         group = new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
         for (EventExecutor executor : group) {
             loops.put(

@@ -5,6 +5,7 @@ import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.session.WampException;
 import io.patchbay.jwt.IssuerClient;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -48,7 +49,7 @@ public final class JwtIssuer {
                     KEEP_ALIVE_S,
                     TimeUnit.SECONDS,
                     new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-                    Thread.ofPlatform().name("patchbay-jwt").daemon().factory());
+                    Threads.factory("patchbay-jwt"));
     private final Outbound outbound;
     private final LiveSettings<JwtIssuerSettings> settings =
             new LiveSettings<>(JwtIssuerSettings.class);

@@ -11,11 +11,10 @@ import io.patchbay.jwt.ClaimMapping;
 import io.patchbay.jwt.IssuerClient;
 import io.patchbay.jwt.IssuerException;
 import io.patchbay.jwt.JwtVerifier;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.text.ParseException;
@@ -29,8 +28,8 @@ import java.util.stream.Stream;
  * fetching keys.
  */
 final class JwtSubjectResolver {
-    private static final Logger LOG = LoggerFactory.getLogger(JwtSubjectResolver.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(JwtSubjectResolver.class), 3, 100);
 
     private final JwtIssuerSettings settings;
     private final ClaimMapping mapping;
@@ -70,12 +69,11 @@ final class JwtSubjectResolver {
                     : new AuthOutcome.Rejected(
                             "the authid differs from the claim '" + mapping.subjectClaim() + "'");
         } catch (IssuerException e) {
-            if (LOG_THROTTLE.tryAcquire(settings.issuer(), System.nanoTime())) {
-                LOG.warn(
-                        "Failed to fetch the JWKS of issuer {}: {}; rejecting the login as unavailable",
-                        settings.issuer(),
-                        e.getMessage());
-            }
+            LOG.atWarn(settings.issuer())
+                    .log(
+                            "Failed to fetch the JWKS of issuer {}: {}; rejecting the login as unavailable",
+                            settings.issuer(),
+                            e.getMessage());
             throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
         } catch (BadJOSEException e) {
             return new AuthOutcome.Rejected(String.valueOf(e.getMessage()));

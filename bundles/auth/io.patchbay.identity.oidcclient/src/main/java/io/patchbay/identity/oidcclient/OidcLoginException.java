@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.jwt.IssuerException;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ final class OidcLoginException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final Logger LOG = LoggerFactory.getLogger(OidcLoginException.class);
 
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(10, 100);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 10, 100);
 
     private final int status;
 
@@ -66,12 +66,11 @@ final class OidcLoginException extends RuntimeException {
      * Limits the rate per reason and omits stack traces, because any client can cause a failure.
      */
     private static void log(Level level, String reason, @Nullable Object detail) {
-        if (LOG_THROTTLE.tryAcquire(reason, System.nanoTime())) {
-            LOG.atLevel(level)
-                    .log(
-                            "OpenID Connect login failed: {}",
-                            detail == null ? reason : reason + ": " + detail);
-        }
+        LIMITED_LOG
+                .limit(LOG.atLevel(level), reason)
+                .log(
+                        "OpenID Connect login failed: {}",
+                        detail == null ? reason : reason + ": " + detail);
     }
 
     HttpResponse page() {

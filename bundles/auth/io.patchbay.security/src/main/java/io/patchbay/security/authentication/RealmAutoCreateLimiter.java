@@ -9,7 +9,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.operation.RealmAutoCreator;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.spi.store.StoreException;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
  */
 public final class RealmAutoCreateLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(RealmAutoCreateLimiter.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 3, 100);
     private static final Duration MAX_DELAY = Duration.ofHours(1);
     private static final int MAX_TRACKED_ADDRESSES = 10_000;
 
@@ -109,17 +109,26 @@ public final class RealmAutoCreateLimiter {
 
     private static boolean logResult(Uri uri, ConnectionInfo client, @Nullable Throwable failure) {
         Throwable cause = WampException.unwrap(failure);
-        if (!LOG_THROTTLE.tryAcquire(uri, System.nanoTime())) {
-            return failure == null;
-        }
         switch (cause) {
-            case null -> LOG.info("Auto-created realm {} for client {}", uri, client.remote());
+            case null ->
+                    LIMITED_LOG
+                            .limit(LOG.atInfo(), uri)
+                            .log("Auto-created realm {} for client {}", uri, client.remote());
             case WampException rejection ->
-                    LOG.warn("Rejected auto-creation of realm {}: {}", uri, rejection.text());
+                    LIMITED_LOG
+                            .atWarn(uri)
+                            .log("Rejected auto-creation of realm {}: {}", uri, rejection.text());
             case StoreException e when e.reason() == StoreException.Reason.QUOTA_EXCEEDED ->
-                    LOG.warn("Rejected auto-creation of realm {}: {}", uri, e.getMessage());
+                    LIMITED_LOG
+                            .atWarn(uri)
+                            .log("Rejected auto-creation of realm {}: {}", uri, e.getMessage());
             default ->
-                    LOG.error("Failed to auto-create realm {}; rejecting the client", uri, cause);
+                    LIMITED_LOG
+                            .atError(uri)
+                            .log(
+                                    "Failed to auto-create realm {}; rejecting the client",
+                                    uri,
+                                    cause);
         }
         return failure == null;
     }

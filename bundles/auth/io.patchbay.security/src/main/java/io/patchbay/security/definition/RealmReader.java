@@ -19,7 +19,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserRecord;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.spec.AuthMethodNames;
 import io.patchbay.wamp.Uri;
@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  */
 public final class RealmReader {
     private static final Logger LOG = LoggerFactory.getLogger(RealmReader.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(20, 100);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 20, 100);
     private static final Set<String> CONTENT_FIELDS =
             Set.of("users", "groups", "sources", "grants");
     private static final Set<String> FIELDS =
@@ -124,9 +124,9 @@ public final class RealmReader {
         var known = new HashSet<>(fields);
         for (String key : unusedBondyKeys) {
             if (object.has(key)) {
-                if (LOG_THROTTLE.tryAcquire(key, System.nanoTime())) {
-                    LOG.warn("{} is a Bondy key that has no effect", object.get(key));
-                }
+                LIMITED_LOG
+                        .atWarn(key)
+                        .log("{} is a Bondy key that has no effect", object.get(key));
                 known.add(key);
             }
         }

@@ -10,7 +10,7 @@ import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.spi.relay.RelayOptions;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -20,7 +20,6 @@ import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
@@ -38,11 +37,12 @@ import java.util.function.Function;
  * and non-blocking.
  */
 public final class AuthProcedureClient {
-    private static final Logger LOG = LoggerFactory.getLogger(AuthProcedureClient.class);
     private static final int MAX_LOGGED_PROCEDURES = 1_000;
     private static final int MAX_RESULT_BYTES = 256 << 10;
 
-    private final LogThrottle warnings = new LogThrottle(1, MAX_LOGGED_PROCEDURES);
+    private final RateLimitedLog log =
+            new RateLimitedLog(
+                    LoggerFactory.getLogger(AuthProcedureClient.class), 1, MAX_LOGGED_PROCEDURES);
     private final Map<Uri, LocalSession> sessionsByRealm = new ConcurrentHashMap<>();
     private final Map<Uri, Integer> inFlightByRealm = new ConcurrentHashMap<>();
     private final LongAdder requests = new LongAdder();
@@ -149,9 +149,8 @@ public final class AuthProcedureClient {
 
     /** Logs a failure, limited to one warning per procedure per minute. */
     void logFailure(Uri realm, Uri procedure, String message) {
-        if (warnings.tryAcquire(procedure, System.nanoTime())) {
-            LOG.warn("Dynamic auth procedure {} in realm {} failed; {}", procedure, realm, message);
-        }
+        log.atWarn(procedure)
+                .log("Dynamic auth procedure {} in realm {} failed; {}", procedure, realm, message);
     }
 
     private void countFailure(@Nullable Throwable failure) {

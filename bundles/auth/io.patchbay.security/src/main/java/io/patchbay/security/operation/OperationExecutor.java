@@ -14,6 +14,7 @@ import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.concurrent.FairQueue;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
@@ -52,14 +53,13 @@ public final class OperationExecutor implements AutoCloseable {
     private final SecurityRepository records;
     private final List<SecurityEvent.Listener> listeners = new CopyOnWriteArrayList<>();
     private final FairQueue<Task<?>> queue = new FairQueue<>(QUEUE_CAPACITY);
-    private final Thread thread = new Thread(this::run, "patchbay-security-operations");
+    private final Thread thread = Threads.create("patchbay-security-operations", this::run);
 
     /** A task that was dequeued for a batch of another origin. Confined to the thread. */
     private @Nullable Task<?> postponed;
 
     public OperationExecutor(SecurityRepository records) {
         this.records = records;
-        thread.setDaemon(true);
         thread.start();
     }
 

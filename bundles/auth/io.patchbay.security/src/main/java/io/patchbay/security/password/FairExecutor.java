@@ -1,8 +1,8 @@
 package io.patchbay.security.password;
 
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.concurrent.FairQueue;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -43,7 +43,7 @@ public final class FairExecutor {
                         KEEP_ALIVE_S,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
-                        DedicatedEventLoop.daemonThreads(name));
+                        Threads.factory(name));
         workers.allowCoreThreadTimeOut(true);
     }
 

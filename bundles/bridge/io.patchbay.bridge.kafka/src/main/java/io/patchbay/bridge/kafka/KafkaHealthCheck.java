@@ -1,5 +1,7 @@
 package io.patchbay.bridge.kafka;
 
+import io.patchbay.support.concurrent.Threads;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
@@ -81,7 +83,7 @@ final class KafkaHealthCheck implements AutoCloseable {
         if (failure == null) {
             failures.set(0);
         } else if (failures.incrementAndGet() % maxFailures == 0) {
-            Thread.ofPlatform().daemon().name("kafka-admin-replacement").start(this::replaceClient);
+            Threads.start("kafka-admin-replacement", this::replaceClient);
         }
     }
 

@@ -4,7 +4,7 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.Source;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;
 
@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  */
 final class KafkaSource implements Source, ConsumerRebalanceListener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSource.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 3, 100);
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final long COMMIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -520,13 +520,13 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
         try {
             return handler.accept(record);
         } catch (RuntimeException e) {
-            if (LOG_THROTTLE.tryAcquire(settings.name(), System.nanoTime())) {
-                LOG.error(
-                        "Mapping {}: failed to process Kafka record {}; making it a dead letter",
-                        settings.name(),
-                        record.id(),
-                        e);
-            }
+            LIMITED_LOG
+                    .atError(settings.name())
+                    .log(
+                            "Mapping {}: failed to process Kafka record {}; making it a dead letter",
+                            settings.name(),
+                            record.id(),
+                            e);
             return handler.deadLetter(record, e.toString());
         }
     }

@@ -1,5 +1,7 @@
 package io.patchbay.bridge.kafka;
 
+import io.patchbay.support.concurrent.Threads;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -24,7 +26,7 @@ final class PollTask {
 
     private static final int KEEP_ALIVE_MS = 500;
     private static final ScheduledThreadPoolExecutor TIMER =
-            new ScheduledThreadPoolExecutor(1, PollTask::newThread);
+            new ScheduledThreadPoolExecutor(1, Threads.factory("kafka-poll"));
     private static final ThreadPoolExecutor POOL =
             new ThreadPoolExecutor(
                     0,
@@ -32,7 +34,7 @@ final class PollTask {
                     KEEP_ALIVE_MS,
                     TimeUnit.MILLISECONDS,
                     new SynchronousQueue<>(),
-                    PollTask::newThread);
+                    Threads.factory("kafka-poll"));
 
     static {
         TIMER.setRemoveOnCancelPolicy(true);
@@ -51,17 +53,6 @@ final class PollTask {
     /** Creates a task whose step returns the nanoseconds until the next one, or {@link #DONE}. */
     PollTask(LongSupplier step) {
         this.step = step;
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .inheritInheritableThreadLocals(false)
-                        .name("kafka-poll")
-                        .unstarted(task);
-        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
-        return thread;
     }
 
     void start() {

@@ -2,7 +2,7 @@ package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttActionListener;
@@ -20,7 +20,6 @@ import org.eclipse.paho.mqttv5.common.MqttSubscription;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.MqttPublish;
 import org.eclipse.paho.mqttv5.common.packet.UserProperty;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
@@ -47,8 +46,8 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         public void remove(String key) {}
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(Mqtt5Connection.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(Mqtt5Connection.class), 3, 100);
     private static final int SEND_RETAINED_ALWAYS = 0;
     private static final int SEND_RETAINED_IF_NEW_SUBSCRIPTION = 1;
 
@@ -280,12 +279,11 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
 
     @Override
     public void mqttErrorOccurred(MqttException failure) {
-        if (LOG_THROTTLE.tryAcquire(client.getClientId(), System.nanoTime())) {
-            LOG.warn(
-                    "MQTT client {} failed to process an incoming packet: {}",
-                    client.getClientId(),
-                    failure.getMessage());
-        }
+        LOG.atWarn(client.getClientId())
+                .log(
+                        "MQTT client {} failed to process an incoming packet: {}",
+                        client.getClientId(),
+                        failure.getMessage());
     }
 
     @Override

@@ -1,10 +1,9 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
 import org.eclipse.paho.mqttv5.client.logging.JSR47Logger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ResourceBundle;
@@ -14,8 +13,8 @@ import java.util.ResourceBundle;
  * message, and its default logger's name lookup costs as much as sending several messages.
  */
 public final class PahoLogger extends JSR47Logger {
-    private static final Logger LOG = LoggerFactory.getLogger("org.eclipse.paho");
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(10, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger("org.eclipse.paho"), 10, 100);
 
     private @Nullable ResourceBundle messageCatalog;
 
@@ -42,14 +41,13 @@ public final class PahoLogger extends JSR47Logger {
                     messageCatalog != null && messageCatalog.containsKey(message)
                             ? messageCatalog.getString(message)
                             : message;
-            if (LOG_THROTTLE.tryAcquire(String.valueOf(message), System.nanoTime())) {
-                LOG.warn(
-                        "MQTT client warning in {}: {} {}",
-                        method,
-                        text,
-                        inserts == null ? "" : inserts,
-                        thrown);
-            }
+            LOG.atWarn(String.valueOf(message))
+                    .log(
+                            "MQTT client warning in {}: {} {}",
+                            method,
+                            text,
+                            inserts == null ? "" : inserts,
+                            thrown);
         }
     }
 

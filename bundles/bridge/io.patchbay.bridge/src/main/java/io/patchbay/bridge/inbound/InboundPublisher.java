@@ -22,7 +22,7 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.bridge.support.TurnQueue;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -57,7 +57,7 @@ import java.util.stream.Stream;
  */
 final class InboundPublisher implements RecordHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InboundPublisher.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(10, 200);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 10, 200);
 
     /** The arguments of a larger error are discarded, because queued results are not charged. */
     private static final int MAX_ERROR_PAYLOAD_BYTES = 4096;
@@ -208,13 +208,13 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     @Override
     public void reportLoss(long count, String cause) {
         stats.droppedUnread.add(count);
-        if (LOG_THROTTLE.tryAcquire(converter.mappingName(), System.nanoTime())) {
-            LOG.warn(
-                    "Mapping {}: lost {} unread records: {}",
-                    converter.mappingName(),
-                    count,
-                    cause);
-        }
+        LIMITED_LOG
+                .atWarn(converter.mappingName())
+                .log(
+                        "Mapping {}: lost {} unread records: {}",
+                        converter.mappingName(),
+                        count,
+                        cause);
     }
 
     /** Stores an intact record as a dead letter. */

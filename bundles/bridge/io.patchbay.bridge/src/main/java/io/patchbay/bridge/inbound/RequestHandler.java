@@ -16,6 +16,7 @@ import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.support.concurrent.InFlightCounter;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -75,7 +76,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
                     1,
                     TimeUnit.SECONDS,
                     new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().name("bridge-requests").daemon().factory());
+                    Threads.factory("bridge-requests"));
 
     RequestHandler(
             InboundPublisher publisher,

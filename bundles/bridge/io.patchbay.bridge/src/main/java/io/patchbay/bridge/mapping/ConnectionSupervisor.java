@@ -13,6 +13,7 @@ import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.spi.deploy.UpdateCheck.Failure;
 import io.patchbay.support.concurrent.Backoff;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
 
@@ -93,8 +94,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
         this.name = name;
         this.timeout = timeout;
         this.secretResolver = secretResolver;
-        this.thread = new Thread(this::run, "bridge-link-" + name);
-        thread.setDaemon(true);
+        this.thread = Threads.create("bridge-link-" + name, this::run);
         thread.start();
     }
 

@@ -10,10 +10,9 @@ import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.disk.Disk;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
@@ -30,8 +29,8 @@ import java.util.function.Supplier;
  * the events of other nodes, and applies the overflow policy. It has no lock of its own.
  */
 final class OutboxWorker implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OutboxWorker.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(OutboxWorker.class), 3, 100);
 
     /**
      * Minimum time between outbox writes. Without batching, the disk, sink and broker use more
@@ -262,14 +261,13 @@ final class OutboxWorker implements AutoCloseable {
         writer.setWriteError(error);
         stats.recordError(error);
         boolean isKept = isInbound && e instanceof IOException;
-        if (LOG_THROTTLE.tryAcquire(name, System.nanoTime())) {
-            LOG.error(
-                    "Failed to write {} events to the queue of mapping {}; {} them and reopening the queue",
-                    batch.events.size(),
-                    name,
-                    isKept ? "keeping" : "rejecting",
-                    e);
-        }
+        LOG.atError(name)
+                .log(
+                        "Failed to write {} events to the queue of mapping {}; {} them and reopening the queue",
+                        batch.events.size(),
+                        name,
+                        isKept ? "keeping" : "rejecting",
+                        e);
         if (!isKept) {
             writer.reject(batch, new IOException(error, e));
         }

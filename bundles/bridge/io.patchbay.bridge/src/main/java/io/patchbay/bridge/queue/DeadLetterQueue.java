@@ -8,10 +8,9 @@ import io.patchbay.journal.JournalRecord;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
 import io.patchbay.support.disk.Range;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.MemoryPolicy;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
@@ -47,8 +46,8 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     /** The size at which {@link #list} ends a page early. */
     private static final long MAX_PAGE_BYTES = MemoryPolicy.DEAD_LETTER_PAGE.bytes();
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(DeadLetterQueue.class), 3, 100);
 
     private final Path directory;
     private final QueueJournal files;
@@ -303,12 +302,11 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
             byte[] content = deadLetter.content();
             long size = (long) Journal.HEADER_BYTES + HEADER_BYTES + cause.length + content.length;
             if (size > Math.min(limitBytes, MAX_ENTRY_BYTES)) {
-                if (LOG_THROTTLE.tryAcquire(directory, System.nanoTime())) {
-                    LOG.error(
-                            "Dropping the content of a dead letter of {} bytes, which is too large for {}",
-                            size,
-                            directory);
-                }
+                LOG.atError(directory)
+                        .log(
+                                "Dropping the content of a dead letter of {} bytes, which is too large for {}",
+                                size,
+                                directory);
                 content = new byte[0];
                 dropped++;
             }

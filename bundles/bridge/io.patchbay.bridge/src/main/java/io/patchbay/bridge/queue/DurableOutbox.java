@@ -9,7 +9,7 @@ import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
 import io.patchbay.support.disk.Range;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.EncodeLimitException;
 
@@ -33,7 +33,7 @@ import java.util.function.LongPredicate;
  */
 public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(DurableOutbox.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 3, 100);
     private static final long SEGMENT_BYTES = 32L << 20;
 
     private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
@@ -148,13 +148,13 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
                 throw e; // the publisher gets an error
             }
             // An inbound mapping would publish the record again forever.
-            if (LOG_THROTTLE.tryAcquire(directory, System.nanoTime())) {
-                LOG.error(
-                        "Dropping an event on topic {} that is too large for queue {}",
-                        event.topic(),
-                        directory,
-                        e);
-            }
+            LIMITED_LOG
+                    .atError(directory)
+                    .log(
+                            "Dropping an event on topic {} that is too large for queue {}",
+                            event.topic(),
+                            directory,
+                            e);
             stats.droppedFull.increment();
             return false;
         }

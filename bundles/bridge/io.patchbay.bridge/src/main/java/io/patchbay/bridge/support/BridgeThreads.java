@@ -1,8 +1,7 @@
 package io.patchbay.bridge.support;
 
-import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.concurrent.Threads;
 
-import java.security.PrivilegedAction;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -89,27 +88,15 @@ public final class BridgeThreads {
                         KEEP_ALIVE_MILLIS,
                         TimeUnit.MILLISECONDS,
                         new SynchronousQueue<>(),
-                        task -> newThread(IDLE_NAME, task)),
+                        Threads.factory(IDLE_NAME)),
                 System.nanoTime());
     }
 
     private static ScheduledThreadPoolExecutor newTimer() {
-        var timer = new ScheduledThreadPoolExecutor(1, task -> newThread("bridge-timer", task));
+        var timer = new ScheduledThreadPoolExecutor(1, Threads.factory("bridge-timer"));
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS);
         timer.allowCoreThreadTimeOut(true);
         return timer;
-    }
-
-    /**
-     * Before Java 24, a thread and its descendants retain the plug-ins on their creator's stack.
-     */
-    @SuppressWarnings("removal") // called only on versions that need it
-    private static Thread newThread(String name, Runnable task) {
-        PrivilegedAction<Thread> create =
-                () -> DedicatedEventLoop.daemonThreads(name).newThread(task);
-        return Runtime.version().feature() < 24
-                ? java.security.AccessController.doPrivileged(create)
-                : create.run();
     }
 }

@@ -1,9 +1,8 @@
 package io.patchbay.relay.link;
 
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.Uri;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.TreeMap;
@@ -13,8 +12,8 @@ import java.util.TreeMap;
  * link's event loop.
  */
 final class RejectionLog {
-    private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(20, 200);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(RejectionLog.class), 20, 200);
     private static final int MAX_ENTRIES = 20;
 
     private final String linkName;
@@ -29,13 +28,12 @@ final class RejectionLog {
         String reason = error.toString();
         if (!reason.equals(rejections.get(subject)) && rejections.size() < MAX_ENTRIES) {
             rejections.put(subject, reason);
-            if (LOG_THROTTLE.tryAcquire(linkName, System.nanoTime())) {
-                LOG.warn(
-                        "Relay {}: a router rejected the request for {}: {}",
-                        linkName,
-                        subject,
-                        reason);
-            }
+            LOG.atWarn(linkName)
+                    .log(
+                            "Relay {}: a router rejected the request for {}: {}",
+                            linkName,
+                            subject,
+                            reason);
             updateSummary();
         }
     }

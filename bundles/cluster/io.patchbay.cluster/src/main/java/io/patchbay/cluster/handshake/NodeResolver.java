@@ -1,10 +1,13 @@
 package io.patchbay.cluster.handshake;
 
+import io.patchbay.support.concurrent.Threads;
+
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -69,9 +72,9 @@ final class NodeResolver {
     /** Uses a platform thread, because a lookup would block the carrier of a virtual thread. */
     private CompletableFuture<InetSocketAddress> lookUp(String address) {
         lookups.values().removeIf(CompletableFuture::isDone);
-        Thread.Builder threads = Thread.ofPlatform().name("patchbay-cluster-dns").daemon();
+        Executor threads = task -> Threads.start("patchbay-cluster-dns", task);
         return lookups.computeIfAbsent(
                 address,
-                absent -> CompletableFuture.supplyAsync(() -> dns.apply(address), threads::start));
+                absent -> CompletableFuture.supplyAsync(() -> dns.apply(address), threads));
     }
 }

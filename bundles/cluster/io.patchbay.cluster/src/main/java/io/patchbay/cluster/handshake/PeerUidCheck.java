@@ -1,7 +1,7 @@
 package io.patchbay.cluster.handshake;
 
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class PeerUidCheck {
     private static final Logger LOG = LoggerFactory.getLogger(PeerUidCheck.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 3);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 3, 3);
     private static final List<Path> SOCKET_TABLES =
             List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
 
@@ -68,12 +68,12 @@ final class PeerUidCheck {
             String processUid = Files.getAttribute(Path.of("/proc/self"), "unix:uid").toString();
             check(PeerUidCheck::readSocketTables, processUid, localInet, remoteInet);
         } catch (IOException | UncheckedIOException e) {
-            if (LOG_THROTTLE.tryAcquire("", System.nanoTime())) {
-                LOG.warn(
-                        "Failed to determine the OS user of peer {}; rejecting the connection",
-                        remote,
-                        e);
-            }
+            LIMITED_LOG
+                    .atWarn("")
+                    .log(
+                            "Failed to determine the OS user of peer {}; rejecting the connection",
+                            remote,
+                            e);
             throw unknownUser("the socket table cannot be read");
         }
     }

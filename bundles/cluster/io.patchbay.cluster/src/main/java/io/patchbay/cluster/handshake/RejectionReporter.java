@@ -2,9 +2,8 @@ package io.patchbay.cluster.handshake;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
@@ -15,11 +14,11 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts rejected connections and logs them at most once a minute per address. Thread-safe. */
 public final class RejectionReporter {
-    private static final Logger LOG = LoggerFactory.getLogger(RejectionReporter.class);
     private static final int MAX_ADDRESSES = 1_000;
 
     private final Map<Reason, LongAdder> counts = new EnumMap<>(Reason.class);
-    private final LogThrottle logThrottle = new LogThrottle(1, MAX_ADDRESSES);
+    private final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(RejectionReporter.class), 1, MAX_ADDRESSES);
 
     public RejectionReporter() {
         for (Reason reason : Reason.values()) {
@@ -38,9 +37,8 @@ public final class RejectionReporter {
                 remote instanceof InetSocketAddress inet && inet.getAddress() != null
                         ? inet.getAddress().getHostAddress()
                         : String.valueOf(remote);
-        if (logThrottle.tryAcquire(address, System.nanoTime())) {
-            LOG.warn("Cluster: rejected connection from {}: {}", address, rejection.getMessage());
-        }
+        log.atWarn(address)
+                .log("Cluster: rejected connection from {}: {}", address, rejection.getMessage());
     }
 
     public void collect(Sink sink) {

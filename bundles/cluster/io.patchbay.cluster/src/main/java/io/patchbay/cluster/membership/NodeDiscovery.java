@@ -6,6 +6,7 @@ import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.NodeLink;
+import io.patchbay.support.concurrent.Threads;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,7 +86,7 @@ final class NodeDiscovery {
             links.seedsResolved(Map.of());
         } else if (!closed) {
             // A DNS lookup would block the carrier of a virtual thread.
-            Thread.ofPlatform().name("patchbay-cluster-find").daemon().start(this::probeAll);
+            Threads.start("patchbay-cluster-find", this::probeAll);
         }
     }
 

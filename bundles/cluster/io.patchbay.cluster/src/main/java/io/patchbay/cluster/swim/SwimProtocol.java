@@ -6,6 +6,7 @@ import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.Member;
 import io.patchbay.cluster.link.MembershipProtocol;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.concurrent.Threads;
 import io.scalecube.cluster.Cluster;
 import io.scalecube.cluster.ClusterConfig;
 import io.scalecube.cluster.ClusterImpl;
@@ -103,7 +104,7 @@ public final class SwimProtocol implements MembershipProtocol, ClusterMessageHan
     public synchronized void start() {
         if (starter == null && !isClosed()) {
             // Loading ScaleCube and Reactor takes too long for an event loop.
-            starter = Thread.ofPlatform().name("patchbay-cluster-swim").daemon().start(this::run);
+            starter = Threads.start("patchbay-cluster-swim", this::run);
         }
     }
 

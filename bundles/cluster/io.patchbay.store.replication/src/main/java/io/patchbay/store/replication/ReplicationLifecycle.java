@@ -13,6 +13,7 @@ import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.store.replication.replica.RecordReceipts;
 import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaState;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.health.CatchUpGate;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
@@ -208,7 +209,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                     "Discarding this node's generated administrator and keys to join cluster {}",
                     peer.id());
             isResetting = true;
-            Thread.ofPlatform().name("patchbay-replication-reset").start(this::reset);
+            Threads.start("patchbay-replication-reset", this::reset);
         }
         return verdict;
     }
@@ -361,7 +362,7 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                 && !claim().id().isEmpty()) {
             isOpening = true;
             // Consumers of the store may block on commits, which this thread has to process.
-            Thread.ofPlatform().name("patchbay-replication-open").start(this::repairAndPublish);
+            Threads.start("patchbay-replication-open", this::repairAndPublish);
         } else if (initializer.isPresent()) {
             pendingCondition = "node " + initializer.get() + " to finish initializing the cluster";
         } else {

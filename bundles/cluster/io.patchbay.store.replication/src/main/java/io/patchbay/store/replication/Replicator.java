@@ -14,7 +14,8 @@ import io.patchbay.store.replication.replica.ReplicaEffects;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.store.replication.replica.ReplicationMessage;
 import io.patchbay.store.replication.replica.ReplicationMessage.Announcement;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.concurrent.Threads;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.MemoryPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ import java.util.function.Function;
  */
 final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 3, 100);
     private static final long TICK_MS = 1000;
     private static final int MAX_BATCH_SIZE = 512;
     private static final int MAX_STALLED_SECONDS = 60;
@@ -73,8 +74,7 @@ final class Replicator implements AutoCloseable {
     private final Queue<Task> postponed = new ArrayDeque<>();
     private final Queue<RestoreRequest> restores = new ArrayDeque<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private final Thread thread =
-            Thread.ofPlatform().name("patchbay-replication").daemon().unstarted(this::run);
+    private final Thread thread = Threads.create("patchbay-replication", this::run);
     private long loggedConflicts;
     private boolean isInUse;
     private long nextTick = System.nanoTime();
@@ -414,13 +414,13 @@ final class Replicator implements AutoCloseable {
     private void logNewConflicts(Replica replica) {
         List<RecordConflict> conflicts = replica.drainNewConflicts();
         for (RecordConflict conflict : conflicts) {
-            if (LOG_THROTTLE.tryAcquire(conflict.map() + conflict.key(), System.nanoTime())) {
-                LOG.warn(
-                        "Replication conflict in {} on key {}: {}",
-                        conflict.map(),
-                        conflict.key().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "/"),
-                        conflict.versions());
-            }
+            LIMITED_LOG
+                    .atWarn(conflict.map() + conflict.key())
+                    .log(
+                            "Replication conflict in {} on key {}: {}",
+                            conflict.map(),
+                            conflict.key().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "/"),
+                            conflict.versions());
         }
         long total = counters.conflicts.sum();
         if (total - loggedConflicts > conflicts.size()) {

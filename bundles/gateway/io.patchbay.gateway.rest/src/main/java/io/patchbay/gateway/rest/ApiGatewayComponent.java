@@ -22,6 +22,7 @@ import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
@@ -65,12 +66,10 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
     private final ScheduledExecutorService worker =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("gateway").factory());
+            Executors.newSingleThreadScheduledExecutor(Threads.factory("gateway"));
 
     private final ExecutorService managementExecutor =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("gateway-management").factory());
+            Executors.newSingleThreadExecutor(Threads.factory("gateway-management"));
     private final Providers<Serializer> serializers = new Providers<>(Serializer.class);
     private final Providers<GatewayActionHandler> actionTypes =
             new Providers<>(GatewayActionHandler.class);

@@ -9,12 +9,11 @@ import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiOperation.Action;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
@@ -24,8 +23,8 @@ import java.util.Set;
 
 /** Evaluates the templates of an operation for one request. Calls must not be concurrent. */
 final class TemplateEvaluator {
-    private static final Logger LOG = LoggerFactory.getLogger(TemplateEvaluator.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(5, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(TemplateEvaluator.class), 5, 100);
     private static final String INVALID_EXPRESSION = "bondy.error.http_gateway.invalid_expression";
 
     private final ApiOperation operation;
@@ -148,12 +147,11 @@ final class TemplateEvaluator {
 
     private void logTemplateFailure(Object location, String reason) {
         String api = operation.resource().version().api();
-        if (LOG_THROTTLE.tryAcquire(api + " " + location, System.nanoTime())) {
-            LOG.warn(
-                    "Cannot evaluate the template of API {} at {}: {}; responding with an error",
-                    api,
-                    location,
-                    reason);
-        }
+        LOG.atWarn(api + " " + location)
+                .log(
+                        "Cannot evaluate the template of API {} at {}: {}; responding with an error",
+                        api,
+                        location,
+                        reason);
     }
 }

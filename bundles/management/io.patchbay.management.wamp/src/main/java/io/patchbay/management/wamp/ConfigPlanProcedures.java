@@ -13,6 +13,7 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.Schema;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FilePlan;
 
@@ -31,8 +32,7 @@ public final class ConfigPlanProcedures implements ManagementProcedures {
     private static final int MAX_LISTED_STEPS = 1000;
 
     /** Planning scans the store, and applying waits for it. */
-    private static final Executor BLOCKING =
-            task -> Thread.ofPlatform().daemon().name("patchbay-config-plan").start(task);
+    private static final Executor BLOCKING = task -> Threads.start("patchbay-config-plan", task);
 
     private static final Schema STEP =
             object().required(enumOf("create", "update", "delete"), "action")

@@ -9,7 +9,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.management.ManagementCatalog;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -42,7 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
         service = {})
 public final class ManagementComponent implements ManagementEvents {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementComponent.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 3, 100);
     private static final Dict REGISTER_OPTIONS =
             Dict.of(Map.of("match", "prefix", "disclose_caller", true));
     private static final Identity IDENTITY =
@@ -143,13 +143,13 @@ public final class ManagementComponent implements ManagementEvents {
             session.publish(topic, Dict.EMPTY, payload)
                     .exceptionally(
                             failure -> {
-                                if (LOG_THROTTLE.tryAcquire(realm, System.nanoTime())) {
-                                    LOG.warn(
-                                            "Failed to publish management event {} in realm {}",
-                                            topic,
-                                            realm,
-                                            failure);
-                                }
+                                LIMITED_LOG
+                                        .atWarn(realm)
+                                        .log(
+                                                "Failed to publish management event {} in realm {}",
+                                                topic,
+                                                realm,
+                                                failure);
                                 return null;
                             });
         }

@@ -6,9 +6,9 @@ import static io.patchbay.wamp.WampError.UNAVAILABLE;
 
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.spi.realm.RealmDirectory;
-import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.concurrent.FairQueue;
 import io.patchbay.support.concurrent.LoopWatchdog;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.wamp.Uri;
 
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +25,7 @@ final class ManagementExecutor implements ManagementDispatcher.Worker, AutoClose
     private static final int CALL_BYTES = 4096;
 
     private final FairQueue<Task> queue = new FairQueue<>(CAPACITY_BYTES);
-    private final Thread thread =
-            DedicatedEventLoop.daemonThreads("patchbay-management").newThread(this::run);
+    private final Thread thread = Threads.create("patchbay-management", this::run);
     private final ListenerRegistration watch;
 
     private record Task(Uri realm, Runnable work, CompletableFuture<Void> done) {

@@ -1,6 +1,7 @@
 package io.patchbay.deployer.framework;
 
 import io.patchbay.spi.deploy.UpdateCheck;
+import io.patchbay.support.concurrent.Threads;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -209,10 +210,7 @@ public final class BundleRunner {
         if (!result.cancel(false)) {
             // It finished just after the timeout. Uninstalling it runs its code again.
             RunningTimeout.join(
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("patchbay-deployer-cleanup")
-                            .start(() -> uninstallNow(bundle)),
+                    Threads.start("patchbay-deployer-cleanup", () -> uninstallNow(bundle)),
                     timeout);
         } else if (!isActivating || !RunningTimeout.join(thread, timeout)) {
             thread.interrupt();
@@ -237,10 +235,8 @@ public final class BundleRunner {
 
     private Thread spawn(
             String name, Bundle bundle, Operation operation, CompletableFuture<Bundle> result) {
-        return Thread.ofPlatform()
-                .daemon()
-                .name(name + "-" + bundle.getSymbolicName())
-                .start(() -> execute(bundle, operation, result));
+        return Threads.start(
+                name + "-" + bundle.getSymbolicName(), () -> execute(bundle, operation, result));
     }
 
     private void execute(Bundle bundle, Operation operation, CompletableFuture<Bundle> result) {

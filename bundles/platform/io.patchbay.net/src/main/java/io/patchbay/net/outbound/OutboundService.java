@@ -1,6 +1,5 @@
 package io.patchbay.net.outbound;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.metrics.MetricSource;
@@ -8,6 +7,7 @@ import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.net.EventLoops;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.plugin.Providers;
@@ -62,10 +62,10 @@ public final class OutboundService implements Outbound, MetricSource, AutoClosea
     private final ScheduledExecutorService reloader =
             new ScheduledThreadPoolExecutor(
                     1,
-                    new DefaultThreadFactory("patchbay-outbound", true),
+                    Threads.factory("patchbay-outbound"),
                     new ThreadPoolExecutor.DiscardPolicy());
     private final ExecutorService lookups =
-            Executors.newCachedThreadPool(new DefaultThreadFactory("patchbay-secrets", true));
+            Executors.newCachedThreadPool(Threads.factory("patchbay-secrets"));
 
     @Activate
     public OutboundService(BundleContext bundle, @Reference EventLoops loops) {

@@ -9,7 +9,6 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,20 +28,8 @@ public final class DedicatedEventLoop implements EventLoopExecutor {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /**
-     * Returns a factory for threads that start on demand. They do not inherit the context class
-     * loader, which may belong to a plug-in that they would then retain.
-     */
-    public static ThreadFactory daemonThreads(String name) {
-        return task -> {
-            Thread created = Thread.ofPlatform().name(name).daemon().unstarted(task);
-            created.setContextClassLoader(ClassLoader.getSystemClassLoader());
-            return created;
-        };
-    }
-
     private Thread newThread(String name, Runnable task) {
-        Thread created = daemonThreads(name).newThread(task);
+        Thread created = Threads.create(name, task);
         thread = created;
         return created;
     }

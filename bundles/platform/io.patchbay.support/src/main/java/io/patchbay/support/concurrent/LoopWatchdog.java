@@ -40,9 +40,7 @@ public final class LoopWatchdog {
     @SuppressWarnings("FutureReturnValueIgnored") // runs until the timer is shut down
     public static synchronized ListenerRegistration watch(Executor loop) {
         if (timer == null) {
-            timer =
-                    new ScheduledThreadPoolExecutor(
-                            1, DedicatedEventLoop.daemonThreads("patchbay-watchdog"));
+            timer = new ScheduledThreadPoolExecutor(1, Threads.factory("patchbay-watchdog"));
             timer.scheduleWithFixedDelay(
                     () -> SHARED.tick(System.nanoTime()), 0, TICK_NANOS, TimeUnit.NANOSECONDS);
         }

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits log messages per key and in total, in fixed windows of one minute. The total limit also
- * bounds the number of keys in memory. Thread-safe.
+ * bounds the number of keys in memory. To omit lines, use {@link RateLimitedLog}. Thread-safe.
  */
 public final class LogThrottle {
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);

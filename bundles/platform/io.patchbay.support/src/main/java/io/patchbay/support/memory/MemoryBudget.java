@@ -1,10 +1,9 @@
 package io.patchbay.support.memory;
 
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
@@ -33,8 +32,8 @@ import java.util.function.LongSupplier;
  */
 public sealed class MemoryBudget permits RealmMemory {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(3, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(MemoryBudget.class), 3, 100);
     private static final long SMALL_ACCOUNT_BYTES = 64 * 1024;
 
     /** What an account grows for, which determines how early it is refused. */
@@ -172,15 +171,14 @@ public sealed class MemoryBudget permits RealmMemory {
     /** Counts an action and logs it, at most three times a minute per budget and action. */
     public void report(PressureAction action, Object owner) {
         increment(action);
-        if (LOG_THROTTLE.tryAcquire(List.of(name, action), System.nanoTime())) {
-            LOG.warn(
-                    "Memory budget of {} is under pressure with {} bytes in use; {} {} ({} times so far)",
-                    name,
-                    used(),
-                    action.logText,
-                    owner,
-                    count(action));
-        }
+        LOG.atWarn(List.of(name, action))
+                .log(
+                        "Memory budget of {} is under pressure with {} bytes in use; {} {} ({} times so far)",
+                        name,
+                        used(),
+                        action.logText,
+                        owner,
+                        count(action));
     }
 
     /**

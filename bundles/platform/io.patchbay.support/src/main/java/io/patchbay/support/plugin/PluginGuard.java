@@ -7,7 +7,7 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.WampException;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
 
@@ -18,6 +18,7 @@ import org.osgi.framework.BundleReference;
 import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleWiring;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -42,7 +43,8 @@ public final class PluginGuard {
                     ValueReader.class,
                     ValueWriter.class);
 
-    private static final LogThrottle THROTTLE = new LogThrottle(5, 200);
+    private static final RateLimitedLog LIMITED_LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(PluginGuard.class), 5, 200);
 
     private PluginGuard() {}
 
@@ -125,9 +127,12 @@ public final class PluginGuard {
                 origin == null ? new StackTraceElement[0] : origin.getStackTrace();
         String source = service == null ? "" : describe(service);
         String key = log.getName() + source + (stack.length == 0 ? "" : stack[0]);
-        if (THROTTLE.tryAcquire(key, System.nanoTime())) {
-            log.error("{} ({})", message, service == null ? responsibleFor(stack) : source, cause);
-        }
+        LIMITED_LOG
+                .limit(log.atError(), key)
+                .addArgument(message)
+                .addArgument(() -> service == null ? responsibleFor(stack) : source)
+                .setCause(cause)
+                .log("{} ({})");
     }
 
     /**

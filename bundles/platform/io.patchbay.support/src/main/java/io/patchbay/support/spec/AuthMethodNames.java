@@ -1,9 +1,8 @@
 package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
@@ -15,8 +14,8 @@ import java.util.TreeSet;
  * plug-ins add methods.
  */
 public final class AuthMethodNames {
-    private static final Logger LOG = LoggerFactory.getLogger(AuthMethodNames.class);
-    private static final LogThrottle LOG_THROTTLE = new LogThrottle(5, 100);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(AuthMethodNames.class), 5, 100);
     private static final Set<String> BUILT_IN =
             Set.of(
                     "anonymous",
@@ -53,13 +52,13 @@ public final class AuthMethodNames {
     /** Logs a warning if the method at a position is a near miss of a built-in one. */
     public static void warnIfMisspelled(ConfigReader position, String method) {
         ConfigReader.nearMiss(method, BUILT_IN)
-                .filter(closest -> LOG_THROTTLE.tryAcquire(method, System.nanoTime()))
                 .ifPresent(
                         closest ->
-                                LOG.warn(
-                                        "{}: '{}' is not a built-in authentication method; the closest is '{}'",
-                                        position,
-                                        method,
-                                        closest));
+                                LOG.atWarn(method)
+                                        .log(
+                                                "{}: '{}' is not a built-in authentication method; the closest is '{}'",
+                                                position,
+                                                method,
+                                                closest));
     }
 }

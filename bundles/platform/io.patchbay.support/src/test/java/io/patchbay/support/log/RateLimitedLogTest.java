@@ -19,7 +19,20 @@ class RateLimitedLogTest {
     private final RateLimitedLog log =
             new RateLimitedLog(
                     new EventRecordingLogger(new SubstituteLogger("test", events, false), events),
+                    5,
+                    300,
                     now::get);
+
+    @Test
+    void reportsOmittedLinesOfAnyLevel() {
+        IntStream.range(0, 12).forEach(i -> log.atError("mapping").log("Failed {}", i));
+        assertThat(events).hasSize(5);
+        events.clear();
+
+        log.atWarn("other").log("Failed");
+
+        assertThat(events.remove().getMessage()).contains("suppressed=7");
+    }
 
     @Test
     void repeatedFailureHidesNeitherOtherSubjectsNorOtherSources() {

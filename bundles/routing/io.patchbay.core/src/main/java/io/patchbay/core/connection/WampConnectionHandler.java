@@ -395,7 +395,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         boolean isViolation = category.equals(WampError.PROTOCOL_VIOLATION);
         context.counters().aborted(category);
         if (isViolation) {
-            context.counters().protocolViolations.log(info().remote(), message, loop().nanoTime());
+            context.counters().protocolViolations.log(info().remote(), message);
         }
         LOG.debug("Aborting connection from {} with {}: {}", info().remote(), reason, message);
         if (!closeIfTemporary(category, message)) {

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts the actions that enforce the quotas of one realm, and logs each kind at a limited rate.
- * Thread-safe. Does not use {@code LogThrottle}, whose lock would be taken per throttled message.
+ * Thread-safe. Does not use {@code RateLimitedLog}, whose lock would be taken per throttled
+ * message.
  */
 final class QuotaEvents {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaEvents.class);

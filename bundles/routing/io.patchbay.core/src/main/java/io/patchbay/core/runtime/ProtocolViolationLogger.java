@@ -1,8 +1,7 @@
 package io.patchbay.core.runtime;
 
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
@@ -10,27 +9,26 @@ import java.net.SocketAddress;
 
 /** Logs protocol violations of clients, rate-limited per address and in total. Thread-safe. */
 public final class ProtocolViolationLogger {
-    private static final Logger LOG = LoggerFactory.getLogger(ProtocolViolationLogger.class);
     private static final int MAX_LINES_PER_ADDRESS = 10;
     private static final int MAX_LINES = 100;
 
-    private final LogThrottle logThrottle = new LogThrottle(MAX_LINES_PER_ADDRESS, MAX_LINES);
+    private final RateLimitedLog log =
+            new RateLimitedLog(
+                    LoggerFactory.getLogger(ProtocolViolationLogger.class),
+                    MAX_LINES_PER_ADDRESS,
+                    MAX_LINES);
 
     /**
      * Logs a violation unless a limit has been reached in the current window.
      *
      * @param reason may quote client input; control characters are replaced
      */
-    public void log(SocketAddress peer, String reason, long nowNanos) {
+    public void log(SocketAddress peer, String reason) {
         Object address = peer instanceof InetSocketAddress inet ? inet.getHostString() : peer;
-        if (!logThrottle.tryAcquire(address, nowNanos)) {
-            return;
-        }
-        long suppressed = logThrottle.takeSuppressed();
-        LOG.warn(
-                "Closing connection from {} after a protocol violation: {}{}",
-                peer,
-                reason.replaceAll("\\p{Cc}", "?"),
-                suppressed == 0 ? "" : " (" + suppressed + " earlier violations were not logged)");
+        log.atWarn(address)
+                .log(
+                        "Closing connection from {} after a protocol violation: {}",
+                        peer,
+                        reason.replaceAll("\\p{Cc}", "?"));
     }
 }

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
-import java.time.Duration;
 
 class ProtocolViolationLoggerTest {
     private final Logger log = (Logger) LoggerFactory.getLogger(ProtocolViolationLogger.class);
@@ -55,23 +54,19 @@ class ProtocolViolationLoggerTest {
     @Test
     void limitsLinesPerAddressAndInTotal() {
         for (int port = 1; port <= 200; port++) {
-            violations.log(new InetSocketAddress("192.0.2.1", port), "reason", 0);
+            violations.log(new InetSocketAddress("192.0.2.1", port), "reason");
         }
         assertThat(appender.list).hasSize(10);
 
         for (int host = 1; host <= 200; host++) {
-            violations.log(new InetSocketAddress("198.51.100." + host, 1), "reason", 0);
+            violations.log(new InetSocketAddress("198.51.100." + host, 1), "reason");
         }
         assertThat(appender.list).hasSize(100);
-
-        violations.log(
-                new InetSocketAddress("192.0.2.1", 1), "reason", Duration.ofMinutes(1).toNanos());
-        assertThat(lastLine()).contains("110 earlier violations");
     }
 
     @Test
     void preventsLogInjection() {
-        violations.log(new InetSocketAddress("192.0.2.1", 1), "first\r\nsecond", 0);
+        violations.log(new InetSocketAddress("192.0.2.1", 1), "first\r\nsecond");
 
         assertThat(lastLine()).endsWith("first??second");
     }

@@ -6,10 +6,9 @@ import io.netty.util.NetUtil;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.net.TrustedProxies;
 import io.patchbay.support.http.HeaderBuilder;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetAddress;
@@ -66,8 +65,8 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
     private static final InetSocketAddress UNKNOWN_CLIENT =
             new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("0.0.0.0"), 0);
 
-    private static final Logger LOG = LoggerFactory.getLogger(ForwardedHeaders.class);
-    private static final LogThrottle WARNINGS = new LogThrottle(1, 10);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(ForwardedHeaders.class), 1, 10);
 
     /** The source address, scheme and requested host of one hop; each is empty if unspecified. */
     private record Hop(String from, String scheme, String host) {}
@@ -122,12 +121,11 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
     }
 
     private static SocketAddress unknownClient(ConnectionInfo proxy) {
-        if (WARNINGS.tryAcquire(proxy.listener(), System.nanoTime())) {
-            LOG.warn(
-                    "Listener {} cannot identify the client of a request forwarded by {}; treating it as remote client 0.0.0.0. Check proxy.trusted and proxy.headers",
-                    proxy.listener(),
-                    proxy.remote());
-        }
+        LOG.atWarn(proxy.listener())
+                .log(
+                        "Listener {} cannot identify the client of a request forwarded by {}; treating it as remote client 0.0.0.0. Check proxy.trusted and proxy.headers",
+                        proxy.listener(),
+                        proxy.remote());
         return UNKNOWN_CLIENT;
     }
 

@@ -20,7 +20,7 @@ import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.Deadline;
 import io.patchbay.net.http.IncomingBody;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.plugin.PluginGuard;
 
@@ -40,7 +40,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class InboundRequest {
     private static final Logger LOG = LoggerFactory.getLogger(InboundRequest.class);
-    private static final LogThrottle HOST_WARNINGS = new LogThrottle(1, 5);
+    private static final RateLimitedLog LIMITED_LOG = new RateLimitedLog(LOG, 1, 5);
 
     private static final HttpResponseStatus HOST_NOT_ALLOWED =
             new HttpResponseStatus(
@@ -188,11 +188,13 @@ final class InboundRequest {
                         settings.forwardedHeaders(),
                         settings.allowedHosts(),
                         listenerContext.isBoundToLoopback());
-        if (host.isPresent() && HOST_WARNINGS.tryAcquire(host.get(), System.nanoTime())) {
-            LOG.warn(
-                    "Listener {} refused a local request for host {}. Add the host to allowed.hosts, or a proxy on this machine to proxy.trusted",
-                    settings.listenerName(),
-                    host.get());
+        if (host.isPresent()) {
+            LIMITED_LOG
+                    .atWarn(host.get())
+                    .log(
+                            "Listener {} refused a local request for host {}. Add the host to allowed.hosts, or a proxy on this machine to proxy.trusted",
+                            settings.listenerName(),
+                            host.get());
         }
         return host.map(name -> HOST_NOT_ALLOWED);
     }

@@ -1,9 +1,8 @@
 package io.patchbay.http.spi;
 
 import io.patchbay.api.http.AllowedOrigins;
-import io.patchbay.support.log.LogThrottle;
+import io.patchbay.support.log.RateLimitedLog;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
@@ -11,8 +10,8 @@ import java.util.List;
 /** Applies the {@link AllowedOrigins} of a transport. Thread-safe. */
 public final class OriginCheck {
     private static final int MAX_LOGGED_LENGTH = 200;
-    private static final Logger LOG = LoggerFactory.getLogger(OriginCheck.class);
-    private static final LogThrottle WARNINGS = new LogThrottle(1, 5);
+    private static final RateLimitedLog LOG =
+            new RateLimitedLog(LoggerFactory.getLogger(OriginCheck.class), 1, 5);
 
     private OriginCheck() {}
 
@@ -31,11 +30,10 @@ public final class OriginCheck {
 
     private static void logRefusal(AllowedOrigins allowed, String origin) {
         String logged = origin.substring(0, Math.min(origin.length(), MAX_LOGGED_LENGTH));
-        if (WARNINGS.tryAcquire(logged, System.nanoTime())) {
-            LOG.warn(
-                    "Origin {} is not in the transport's setting origins = {}; refusing the request",
-                    logged,
-                    allowed.patterns());
-        }
+        LOG.atWarn(logged)
+                .log(
+                        "Origin {} is not in the transport's setting origins = {}; refusing the request",
+                        logged,
+                        allowed.patterns());
     }
 }
