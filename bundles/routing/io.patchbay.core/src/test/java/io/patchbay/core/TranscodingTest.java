@@ -73,21 +73,6 @@ class TranscodingTest {
 
     @Test
     @Timeout(60)
-    void transcodesDeepNestingInLinearTime() {
-        String sixteen = "0,".repeat(16);
-        String nested =
-                ("[" + sixteen).repeat(120) + "\"" + "x".repeat(LARGE) + "\"" + "]".repeat(120);
-        Payload payload = json("[" + nested + "]");
-
-        for (int i = 0; i < 5; i++) {
-            for (Format to : FORMATS) {
-                codecs.of(to).encode(new Message.Yield(1, Dict.EMPTY, payload));
-            }
-        }
-    }
-
-    @Test
-    @Timeout(60)
     void transcodesManyUnsizedListsInLinearTime() {
         String list = "[" + "0,".repeat(29) + "0],";
         Payload payload = json("[" + list.repeat(LARGE / list.length()) + "[]]");

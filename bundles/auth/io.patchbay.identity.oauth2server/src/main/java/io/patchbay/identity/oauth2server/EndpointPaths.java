@@ -30,6 +30,8 @@ record EndpointPaths(String fixedIssuer, String token, String revoke, List<Strin
         }
         List<String> path = segments(request.target().path());
         List<String> relative = segments(endpoint);
+        // The endpoint usually follows the issuer's path, as in /tenant/oauth/token. RFC 8414 puts
+        // the metadata before it instead: /.well-known/oauth-authorization-server/tenant.
         int baseLength = Math.max(0, path.size() - relative.size());
         boolean isPrefix =
                 endpoint.startsWith(LoginEndpoints.WELL_KNOWN)

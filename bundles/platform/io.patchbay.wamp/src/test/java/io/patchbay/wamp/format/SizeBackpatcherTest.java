@@ -81,6 +81,23 @@ class SizeBackpatcherTest {
         assertThat(written()).isEqualTo("_10".repeat(count));
     }
 
+    /** Otherwise each level would move the content again, which is quadratic in the nesting. */
+    @Test
+    void movesNothingUntilTheOutermostContainerEnds() {
+        for (int level = 0; level < 3; level++) {
+            sizes.begin(sink.length(), -1);
+            write("_");
+        }
+        write("text");
+
+        sizes.end(sink, 12);
+        sizes.end(sink, 10);
+        assertThat(written()).isEqualTo("___text");
+
+        sizes.end(sink, 9);
+        assertThat(written()).isEqualTo("_10_11_12text");
+    }
+
     private void write(String text) {
         sink.putAscii(text);
     }

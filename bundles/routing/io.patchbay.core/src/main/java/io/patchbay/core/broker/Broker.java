@@ -68,15 +68,9 @@ public final class Broker {
             "the event was dispatched to subscribers but could not be stored in the event history"
                     + " or a bridge queue; publishing it again may cause duplicates";
 
-    private static final String NOT_RECORDED =
-            "the event was not published, because its history cannot record it: the event log is"
-                    + " not running, its queue is full, or the event is too large";
-
-    /** About 36 years. */
-    private static final long RESTORE_BACKDATING_MICROS = 1L << 50;
-
     private final RouteRegistry<Subscription> subscriptions;
     private final RetainedEvents retained;
+    private final RetainedPrecedence precedence;
     private final MissedEvents missedEvents;
     private final PublishTapRegistry taps;
     private final EventHistory history;
@@ -99,6 +93,7 @@ public final class Broker {
         this.listener = listener;
         this.subscriptions = new RouteRegistry<>(realm);
         this.retained = new RetainedEvents(policy.memory().openStorage("the retained events"));
+        this.precedence = new RetainedPrecedence(retained);
         this.missedEvents = new MissedEvents();
         this.taps = new PublishTapRegistry(realm);
         this.history = new EventHistory(policy, eventLogs);
@@ -409,34 +404,35 @@ public final class Broker {
         if (options.retain()
                 && session.isTrusted()
                 && message.options().bool(PublishOptions.RETAINED_RESTORE, false)) {
-            restoreRetained(validator, message, options, details, publication);
+            long rank = precedence.ofRestored(message.topic(), session.context().clock());
+            retainOnAllNodes(validator, message, options, details, publication, rank);
             return;
         }
         if (options.retain() && message.options().has(RelayOptions.RETAINED_AGE)) {
             copyRetained(validator, message, options, details, publication);
             return;
         }
-        CompletableFuture<Void> historyWrite;
         try {
             if (options.acknowledge() && !taps.isEmpty()) {
                 taps.admit(publication);
             }
-            historyWrite =
-                    history.isEmpty()
-                            ? EventHistory.COMPLETED
-                            : history.append(publication, session);
         } catch (WampException refused) {
-            validator.reject(refused.error(), "the event was not published: " + refused.text());
+            rejectUnpublished(validator, refused.error(), refused.text());
             return;
         }
-        if (historyWrite == null) {
-            validator.reject(WampError.UNAVAILABLE, NOT_RECORDED);
-            return;
+        CompletableFuture<Void> historyWrite = null;
+        switch (history.append(publication, session)) {
+            case EventHistory.NoRule none -> {}
+            case EventHistory.Accepted accepted -> historyWrite = accepted.stored();
+            case EventHistory.Refused refused -> {
+                rejectUnpublished(validator, refused.error(), refused.text());
+                return;
+            }
         }
         publication.isRetained = options.retain();
         long time = 0;
         if (options.retain()) {
-            time = session.context().clock().nextAfter(retained.newestMicros(message.topic()));
+            time = precedence.ofPublished(message.topic(), session.context().clock());
             retain(session.counters(), message, options, time, publication);
         }
         publication.fanOut(subscriptions);
@@ -454,23 +450,8 @@ public final class Broker {
         }
     }
 
-    /**
-     * Retains an event on all nodes without dispatching it. It is backdated, so that it replaces
-     * only other restored events.
-     */
-    private void restoreRetained(
-            RequestValidator validator,
-            Publish message,
-            PublishOptions options,
-            Dict details,
-            Publication publication) {
-        long time = validator.session().context().clock().nextAfter(0) - RESTORE_BACKDATING_MICROS;
-        long newest = retained.newestMicros(message.topic());
-        boolean replacesRestoredEvent = newest < time + RESTORE_BACKDATING_MICROS / 2;
-        if (replacesRestoredEvent) {
-            time = Math.max(time, newest + 1);
-        }
-        retainOnAllNodes(validator, message, options, details, publication, time);
+    private static void rejectUnpublished(RequestValidator validator, Uri error, String reason) {
+        validator.reject(error, "the event was not published: " + reason);
     }
 
     /** Retains another router's event with its age, so that it replaces only older events. */
@@ -488,41 +469,16 @@ public final class Broker {
             return;
         }
         long age = message.options().integer(RelayOptions.RETAINED_AGE, 0);
-        long now = session.context().clock().nextAfter(0);
-        long time = now - Math.clamp(age, 0, now - 1);
-        if (mayBeEcho(message.topic(), details)) {
-            time = 1; // older than the original
-        } else if (!options.filter().lists().isEmpty()) {
-            // It is newer than the other router's event for all, whatever their transit times were.
-            time = Math.max(time, unfilteredMicros(message.topic(), details) + 1);
-        }
-        retainOnAllNodes(validator, message, options, details, publication, time);
-    }
-
-    /** Returns the time of the unfiltered event if it took the same path as a copy, or else 0. */
-    private long unfilteredMicros(Uri topic, Dict details) {
-        Object path = details.get(RelayOptions.PATH);
-        return retained.all(topic).stream()
-                .filter(
-                        event ->
-                                !event.isFiltered()
-                                        && path != null
-                                        && path.equals(event.details().get(RelayOptions.PATH)))
-                .mapToLong(RetainedEvent::publishedMicros)
-                .findFirst()
-                .orElse(0);
+        boolean isFiltered = !options.filter().lists().isEmpty();
+        long rank = precedence.ofCopied(message.topic(), details, age, isFiltered, session.context().clock());
+        retainOnAllNodes(validator, message, options, details, publication, rank);
     }
 
     /**
-     * Returns whether a copy may stem from this router's own event. It would then appear to be
-     * newer than that, and a restarted relay does not recognize its former ID in the path.
+     * Retains an event on all nodes without dispatching it.
+     *
+     * @param time the rank from {@link RetainedPrecedence}
      */
-    private boolean mayBeEcho(Uri topic, Dict details) {
-        return details.get(RelayOptions.PATH) instanceof List<?> path
-                && path.size() > 1
-                && retained.all(topic).stream().anyMatch(RetainedEvent::isOriginal);
-    }
-
     private void retainOnAllNodes(
             RequestValidator validator,
             Publish message,
@@ -583,12 +539,16 @@ public final class Broker {
         return isAllowed ? options : null;
     }
 
-    /** Sends PUBLISHED once the event history and all taps have stored the event. */
+    /**
+     * Sends PUBLISHED once the event history and all taps have stored the event.
+     *
+     * @param stored {@code null} if none of them has received it
+     */
     private static void acknowledge(
-            RequestValidator validator, Published published, CompletableFuture<Void> stored) {
+            RequestValidator validator, Published published, @Nullable CompletableFuture<Void> stored) {
         RouterSession session = validator.session();
         // A write that is already done must not overtake the queued responses to earlier ones.
-        if (stored == EventHistory.COMPLETED) {
+        if (stored == null) {
             session.send(published);
             validator.trace().step(TraceStep.Kind.ANSWERED, "published");
             return;
@@ -790,7 +750,7 @@ public final class Broker {
         publication.forward(session, Dict.EMPTY);
         missedEvents.onPublished(session, publication);
         if (!taps.isEmpty()) {
-            taps.dispatch(publication, session, EventHistory.COMPLETED);
+            taps.dispatch(publication, session, null);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.wamp.WampError;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
@@ -30,6 +31,29 @@ public final class EventHistory {
 
     /** The heap size of a queued event in addition to its body. */
     private static final int QUEUED_EVENT_BYTES = 256;
+
+    private static final NoRule NO_RULE = new NoRule();
+    private static final Refused NOT_RECORDED = new Refused(WampError.UNAVAILABLE, "its history cannot record it, because the event log is not running, its queue is full, or the event is too large");
+
+    /** The outcome of {@link #append}. */
+    sealed interface AppendResult {}
+
+    /** No history rule matches the topic. */
+    record NoRule() implements AppendResult {}
+
+    /**
+     * The logs have queued the event.
+     *
+     * @param stored completes when it is stored
+     */
+    record Accepted(CompletableFuture<Void> stored) implements AppendResult {}
+
+    /**
+     * No log has the event. It must not be dispatched, because readers would miss it without a gap.
+     *
+     * @param text the reason, which the publisher may see
+     */
+    record Refused(Uri error, String text) implements AppendResult {}
 
     private final Uri realm;
     private final long generation;
@@ -94,52 +118,42 @@ public final class EventHistory {
 
     /**
      * Appends an event to the logs that match its topic. Runs on the publisher's event loop.
-     *
-     * @return a future that completes when the event is stored, or {@code null} if no log has
-     *     accepted it. It must then not be dispatched, because readers would miss it without a gap
-     * @throws WampException if the logs refuse the event for a reason that the publisher may see
      */
-    @Nullable CompletableFuture<Void> append(Publication publication, RouterSession publisher) {
-        List<LogId> matching = logsMatching(publication.topic);
+    AppendResult append(Publication publication, RouterSession publisher) {
+        List<LogId> matching = isEmpty() ? List.of() : logsMatching(publication.topic);
         if (matching.isEmpty()) {
-            return COMPLETED;
+            return NO_RULE;
         }
         byte[] body = encode(publication);
         if (body == null) {
-            return null;
+            return NOT_RECORDED;
         }
         long eventBytes =
                 (long) QUEUED_EVENT_BYTES + publication.topic.toString().length() + body.length;
         // Each log copies the event into its write buffer.
         long bytes = eventBytes * matching.size();
         if (!queuedEvents.tryReserve(bytes)) {
-            return null;
+            return NOT_RECORDED;
         }
         CompletableFuture<Void> stored;
         try {
             stored = binding.append(matching, publication.id, publication.topic, body);
         } catch (WampException refused) {
             queuedEvents.release(bytes);
-            throw refused;
+            return new Refused(refused.error(), refused.text());
         }
         if (stored == null) {
             queuedEvents.release(bytes);
-        } else {
-            stored.whenComplete((done, failure) -> queuedEvents.release(bytes));
-            pendingWrites.add(stored, (long) body.length * matching.size(), publisher);
+            return NOT_RECORDED;
         }
-        return stored;
+        stored.whenComplete((done, failure) -> queuedEvents.release(bytes));
+        pendingWrites.add(stored, (long) body.length * matching.size(), publisher);
+        return new Accepted(stored);
     }
 
     /** Appends an event that is dispatched in any case. If it is refused, readers get a gap. */
     void appendOrReportLoss(Publication publication, RouterSession publisher) {
-        boolean isLost;
-        try {
-            isLost = append(publication, publisher) == null;
-        } catch (WampException refused) {
-            isLost = true;
-        }
-        if (isLost) {
+        if (append(publication, publisher) instanceof Refused) {
             logsMatching(publication.topic).forEach(binding::reportLoss);
         }
     }

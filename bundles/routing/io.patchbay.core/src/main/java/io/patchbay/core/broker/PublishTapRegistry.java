@@ -63,14 +63,14 @@ public final class PublishTapRegistry {
     /**
      * Passes an event to all matching taps. Runs on the publisher's event loop.
      *
-     * @param earlier the pending write to the event history, or {@link EventHistory#COMPLETED}
-     * @return a future that completes when that write is done and all taps have handled the event
+     * @param earlier the pending write to the event history, or {@code null}
+     * @return a future that completes when that write is done and all taps have handled the event, or {@code null} if there is nothing to wait for
      */
-    CompletableFuture<Void> dispatch(
-            Publication publication, RouterSession publisher, CompletableFuture<Void> earlier) {
+    @Nullable CompletableFuture<Void> dispatch(
+            Publication publication, RouterSession publisher, @Nullable CompletableFuture<Void> earlier) {
         var visitor =
                 new Consumer<PublishTap[]>() {
-                    CompletableFuture<Void> stored = earlier;
+                    @Nullable CompletableFuture<Void> stored = earlier;
 
                     @Override
                     public void accept(PublishTap[] taps) {
@@ -102,7 +102,7 @@ public final class PublishTapRegistry {
 
     /** Returns a future that completes when both futures have completed. */
     private static CompletableFuture<Void> both(
-            CompletableFuture<Void> first, CompletableFuture<Void> second) {
-        return first == EventHistory.COMPLETED ? second : CompletableFuture.allOf(first, second);
+            @Nullable CompletableFuture<Void> first, CompletableFuture<Void> second) {
+        return first == null ? second : CompletableFuture.allOf(first, second);
     }
 }

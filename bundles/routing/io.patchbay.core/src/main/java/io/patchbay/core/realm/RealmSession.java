@@ -157,27 +157,59 @@ public final class RealmSession implements OutboundQueue.GapListener {
      * @throws ProtocolViolationException if the message is not allowed in an established session
      */
     public void handle(Message message) {
-        if (requestQueue.isWaiting() && !isResponse(message)) {
-            requestQueue.add(message, this::handle);
+        if (isResponse(message)) {
+            process(message);
             return;
         }
-        if (hasNewRoutes
-                && message instanceof Message.Call call
-                && !isRenewal(call)
-                && deferUntilRoutesApplied(message)) {
-            return;
-        }
-        if (message instanceof Message.Publish publish && deferUntilHistoryWritable(publish)) {
+        if (defer(message)) {
             return;
         }
         SessionPermissions permissions = session.permissions();
         if (permissions.requiresAsyncCheck()) {
             authorizeAndProcess(message, permissions);
-        } else if (awaitsAuthorizers(message)) {
-            requestQueue.await(session.context().authorizersAvailable(), message, this::handle);
         } else {
             process(message);
         }
+    }
+
+    /**
+     * Queues a request if it has to wait, and returns whether it does. It waits for the first of
+     * these that applies, and is then handled again:
+     *
+     * <ul>
+     *   <li>an earlier request that waits, so that their order is kept;
+     *   <li>the other nodes to learn the session's new routes;
+     *   <li>the event logs to restart, if its event must be recorded;
+     *   <li>the realm directory to return, while the realm is suspended;
+     *   <li>a missing authorizer, if it comes from a router component.
+     * </ul>
+     *
+     * <p>Afterwards, {@link #authorizeAndProcess} may wait for the decision of a dynamic authorizer.
+     */
+    private boolean defer(Message message) {
+        if (requestQueue.isWaiting()) {
+            requestQueue.add(message, this::handle);
+            return true;
+        }
+        if (hasNewRoutes
+                && message instanceof Message.Call call
+                && !isRenewal(call)
+                && deferUntilRoutesApplied(message)) {
+            return true;
+        }
+        if (message instanceof Message.Publish publish && deferUntilHistoryWritable(publish)) {
+            return true;
+        }
+        SessionPermissions permissions = session.permissions();
+        if (permissions instanceof SuspendedSecurity.Permissions suspended && suspended.requiresAsyncCheck()) {
+            requestQueue.await(suspended.resumed(), message, this::handle);
+            return true;
+        }
+        if (!permissions.requiresAsyncCheck() && awaitsAuthorizers(message)) {
+            requestQueue.await(session.context().authorizersAvailable(), message, this::handle);
+            return true;
+        }
+        return false;
     }
 
     /**
@@ -285,11 +317,6 @@ public final class RealmSession implements OutboundQueue.GapListener {
     }
 
     private void authorizeAndProcess(Message message, SessionPermissions permissions) {
-        if (permissions instanceof SuspendedSecurity.Permissions suspended
-                && !isResponse(message)) {
-            requestQueue.await(suspended.resumed(), message, this::handle);
-            return;
-        }
         AuthorizationRequest request = authorizationRequest(message);
         CompletableFuture<AuthorizerDecision> decision =
                 request == null ? null : permissions.askAuthorizer(request);
