@@ -100,6 +100,8 @@
     <stringprep.version>2.2</stringprep.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
     <wire.version>7.2.2</wire.version>
+    <!-- The logs of each test class go to a file beside its report. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencyManagement>

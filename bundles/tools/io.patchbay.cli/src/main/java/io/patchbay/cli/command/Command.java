@@ -1,5 +1,6 @@
 package io.patchbay.cli.command;
 
+import picocli.CommandLine.Model.UsageMessageSpec;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 
@@ -49,6 +50,7 @@ public final class Command {
     private final List<Option> options = new ArrayList<>();
     private final List<Option> connectionOptions = new ArrayList<>();
     private final Map<String, Command> subcommands = new LinkedHashMap<>();
+    private final Map<String, List<Command>> sections = new LinkedHashMap<>();
     private final Map<Option, ArgSpec> specs = new HashMap<>();
     private @Nullable Action action;
 
@@ -78,6 +80,12 @@ public final class Command {
     public Command subcommands(List<Command> added) {
         added.forEach(command -> subcommands.put(command.name, command));
         return this;
+    }
+
+    /** Adds subcommands that the help lists under a heading. All or none must have a heading. */
+    public Command section(String heading, Command... added) {
+        sections.put(heading, List.of(added));
+        return subcommands(List.of(added));
     }
 
     /** Adds a paragraph to the help. */
@@ -270,6 +278,20 @@ public final class Command {
         return spec;
     }
 
+    private String listSections() {
+        int width = subcommands.keySet().stream().mapToInt(String::length).max().orElse(0);
+        var text = new StringBuilder();
+        sections.forEach(
+                (heading, commands) -> {
+                    text.append("%n%s:%n".formatted(heading));
+                    for (Command command : commands) {
+                        String padding = " ".repeat(width - command.name.length());
+                        text.append("  %s%s  %s%n".formatted(command.name, padding, command.summary));
+                    }
+                });
+        return text.toString();
+    }
+
     private void describe(CommandSpec spec, String qualifiedName) {
         spec.usageMessage()
                 .width(HELP_WIDTH)
@@ -291,6 +313,9 @@ public final class Command {
                                                 ("  " + qualifiedName + " " + example)
                                                         .stripTrailing())
                                 .toArray(String[]::new));
+        if (!sections.isEmpty()) {
+            spec.usageMessage().commandListHeading("").sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> listSections());
+        }
         if (name.equals(PROGRAM)) {
             var exitCodes = new LinkedHashMap<String, String>();
             Stream.of(ExitCode.values())
