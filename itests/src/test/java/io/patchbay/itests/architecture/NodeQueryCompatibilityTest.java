@@ -8,7 +8,6 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.NodeAggregator;
 import io.patchbay.api.management.NodeResults;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
@@ -17,6 +16,7 @@ import io.patchbay.json.Json;
 import io.patchbay.management.wamp.AuditLogProcedures;
 import io.patchbay.metrics.HealthProcedures;
 import io.patchbay.metrics.MetricsRoute;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.spi.traffic.TrafficMonitor;
@@ -129,7 +129,7 @@ class NodeQueryCompatibilityTest {
                             case "realm" -> REALM;
                             case "identity" -> Identity.ofUser("alice", "password");
                             case "connection" -> TestClient.local();
-                            default -> stub(SessionPermissions.class, (name, ignored) -> true);
+                            default -> stub(AccountPermissions.class, (name, ignored) -> true);
                         });
     }
 

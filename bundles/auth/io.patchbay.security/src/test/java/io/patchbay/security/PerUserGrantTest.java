@@ -12,6 +12,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -152,10 +153,8 @@ class PerUserGrantTest {
     }
 
     private long nameOwnedSince(String username) {
-        return node.login(REALM, username, "trust", "")
-                .orElseThrow()
-                .permissions()
-                .nameOwnedSince();
+        var session = node.login(REALM, username, "trust", "").orElseThrow();
+        return ((AccountPermissions) session.permissions()).nameOwnedSince();
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;
@@ -24,6 +23,7 @@ import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.procedure.SecurityProcedures;
 import io.patchbay.security.realm.TokenSessionCloser;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
@@ -125,7 +125,7 @@ final class SecurityHarness implements SessionTerminator, AutoCloseable {
         }
 
         @Override
-        public SessionPermissions permissions() {
+        public AccountPermissions permissions() {
             return realms.security(realm.toString()).permissions(identity);
         }
     }

@@ -166,4 +166,9 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     public OptionalLong generation(Uri realm) {
         return OptionalLong.of(generation);
     }
+
+    @Override
+    public boolean isServing(Uri realm) {
+        return true;
+    }
 }

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -335,5 +336,15 @@ final class FakeRealm implements LocalSessions {
         public CompletionStage<Handle> register(Uri procedure, Dict options, CallHandler handler) {
             throw new UnsupportedOperationException();
         }
+    }
+
+    @Override
+    public boolean isServing(Uri realm) {
+        return true;
+    }
+
+    @Override
+    public OptionalLong generation(Uri realm) {
+        return OptionalLong.of(0);
     }
 }

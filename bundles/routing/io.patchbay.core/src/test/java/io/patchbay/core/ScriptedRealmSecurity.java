@@ -3,10 +3,10 @@ package io.patchbay.core;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.Conventions;
 import io.patchbay.spi.realm.DisclosurePolicy;
 import io.patchbay.spi.realm.JoinDecision;
@@ -88,8 +88,8 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     }
 
     @Override
-    public SessionPermissions permissions(Identity identity) {
-        return new SessionPermissions() {
+    public AccountPermissions permissions(Identity identity) {
+        return new AccountPermissions() {
             @Override
             public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
                 return true;

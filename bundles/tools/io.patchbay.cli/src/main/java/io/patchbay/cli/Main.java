@@ -81,15 +81,64 @@ public final class Main {
 
     /** Returns the tree of all commands. */
     static Command commands() {
-        return Command.of("patchbay", "Runs, manages and uses a Patchbay router. See docs/reference/cli.md.")
- .section("Run a router", Demo.command(), LifecycleCommands.start(), LifecycleCommands.run(), LifecycleCommands.stop(), LifecycleCommands.status())
- .section("Use it as a client", WampCommands.call(), WampCommands.publish(), WampCommands.subscribe(), WampCommands.register())
- .section("Control access", SecurityCommands.realm(), SecurityCommands.user(), SecurityCommands.groups(), SecurityCommands.grant(), SecurityCommands.source())
- .section("Connect other systems", IntegrationCommands.bridge(), IntegrationCommands.api(), IntegrationCommands.relay(), ContractCommands.contract())
- .section("Find out what happens", Doctor.command(), SecurityCommands.session(), TrafficCommands.top(), TraceCommand.command(), TrafficCommands.failures(), NodeCommands.log())
- .section("Manage nodes and their data", ConfigCommands.config().subcommands(List.of(ConfigApplyCommand.command())), NodeCommands.cluster().subcommands(ToolCommands.certificates()), HistoryCommands.history(), NodeCommands.detached(), NodeCommands.backup(), ToolCommands.store())
- .section("Extend it", NodeCommands.feature(), NodeCommands.bundle(), LifecycleCommands.check(), PluginGenerator.command())
- .section("Set up", ContextCommands.context(), ToolCommands.importConfiguration(), AotTraining.command(), completion(), LifecycleCommands.version())
+        return Command.of(
+                        "patchbay",
+                        "Runs, manages and uses a Patchbay router. See docs/reference/cli.md.")
+                .section(
+                        "Run a router",
+                        Demo.command(),
+                        LifecycleCommands.start(),
+                        LifecycleCommands.run(),
+                        LifecycleCommands.stop(),
+                        LifecycleCommands.status())
+                .section(
+                        "Use it as a client",
+                        WampCommands.call(),
+                        WampCommands.publish(),
+                        WampCommands.subscribe(),
+                        WampCommands.register())
+                .section(
+                        "Control access",
+                        SecurityCommands.realm(),
+                        SecurityCommands.user(),
+                        SecurityCommands.groups(),
+                        SecurityCommands.grant(),
+                        SecurityCommands.source())
+                .section(
+                        "Connect other systems",
+                        IntegrationCommands.bridge(),
+                        IntegrationCommands.api(),
+                        IntegrationCommands.relay(),
+                        ContractCommands.contract())
+                .section(
+                        "Find out what happens",
+                        Doctor.command(),
+                        SecurityCommands.session(),
+                        TrafficCommands.top(),
+                        TraceCommand.command(),
+                        TrafficCommands.failures(),
+                        NodeCommands.log())
+                .section(
+                        "Manage nodes and their data",
+                        ConfigCommands.config().subcommands(List.of(ConfigApplyCommand.command())),
+                        NodeCommands.cluster().subcommands(ToolCommands.certificates()),
+                        HistoryCommands.history(),
+                        NodeCommands.detached(),
+                        NodeCommands.backup(),
+                        ToolCommands.store())
+                .section(
+                        "Extend it",
+                        NodeCommands.feature(),
+                        NodeCommands.bundle(),
+                        LifecycleCommands.check(),
+                        PluginGenerator.command())
+                .section(
+                        "Set up",
+                        ContextCommands.context(),
+                        ToolCommands.importConfiguration(),
+                        AotTraining.command(),
+                        completion(),
+                        LifecycleCommands.version())
                 .details(
                         """
                 Environment:

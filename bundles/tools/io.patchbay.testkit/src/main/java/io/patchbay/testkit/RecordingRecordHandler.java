@@ -92,4 +92,9 @@ public final class RecordingRecordHandler implements RecordHandler {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
         }
     }
+
+    @Override
+    public boolean tryReserve(long bytes, Runnable onAvailable) {
+        return true;
+    }
 }

@@ -77,7 +77,7 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
         return credentialOwner.credentialsDigest();
     }
 
-    /** See {@link io.patchbay.api.permission.SessionPermissions#nameOwnedSince}. */
+    /** See {@link io.patchbay.spi.realm.AccountPermissions#nameOwnedSince}. */
     long nameOwnedSince() {
         return Math.max(
                 user.revision().nameOwnedSince(), credentialOwner.revision().nameOwnedSince());

@@ -3,9 +3,9 @@ package io.patchbay.security.realm;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.AuthorizerDecision;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -24,13 +24,13 @@ import java.util.stream.Stream;
  * @param roleAuthorizers the authorizers of the session's roles
  */
 record DynamicPermissions(
-        SessionPermissions granted,
+        AccountPermissions granted,
         DynamicAuthorizer authorizer,
         @Nullable Uri realmAuthorizer,
         List<Uri> roleAuthorizers,
         RealmSecurity realm,
         Identity identity)
-        implements SessionPermissions {
+        implements AccountPermissions {
 
     @Override
     public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {

@@ -2,7 +2,6 @@ package io.patchbay.security.realm;
 
 import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
@@ -14,6 +13,7 @@ import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.RealmRules;
@@ -375,12 +375,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
     }
 
     @Override
-    public SessionPermissions permissions(Identity identity) {
+    public AccountPermissions permissions(Identity identity) {
         EffectiveRealmPolicy policy = currentPolicy;
         if (identity.authrole().equals(Identity.TRUSTED) || !policy.isSecured()) {
             return new UnrestrictedPermissions(this, policy.reference(CompiledPermissions.NONE));
         }
-        SessionPermissions granted =
+        AccountPermissions granted =
                 identity.authprovider().equals(Identity.REALM_USER)
                         ? userSessionPermissions(policy, identity)
                         : externalSessionPermissions(policy, identity);
@@ -405,7 +405,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles());
     }
 
-    private SessionPermissions externalSessionPermissions(
+    private AccountPermissions externalSessionPermissions(
             EffectiveRealmPolicy policy, Identity identity) {
         Authentication verified = identity.authentication();
         boolean isRevocable = verified != null && verified.token() != null;
@@ -461,7 +461,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
      * Computes a user's permissions. The epoch is read before the user so that no concurrent change
      * is missed.
      */
-    private SessionPermissions userSessionPermissions(
+    private AccountPermissions userSessionPermissions(
             EffectiveRealmPolicy policy, Identity identity) {
         int stripe = UserChangeCounters.stripe(identity.authid());
         int epoch = epochs.get(stripe);
@@ -495,7 +495,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
     /** The permissions of internal sessions, and of all sessions if security is disabled. */
     private record UnrestrictedPermissions(StoredRealmSecurity realm, PolicyReference policy)
-            implements SessionPermissions {
+            implements AccountPermissions {
         @Override
         public Set<String> groupsOf(List<String> roles) {
             return realm.currentPolicy.expandGroups(PrincipalNames.normalize(roles));
@@ -536,7 +536,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
             int epoch,
             boolean isAccountReplaced,
             long nameOwnedSince)
-            implements SessionPermissions {
+            implements AccountPermissions {
         private CompiledPermissions permissions() {
             PolicyReference.Target target = policy.get();
             return target == null

@@ -351,6 +351,11 @@ class KafkaConnectorIT {
                     public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
                         return delegate.deadLetter(record, cause);
                     }
+
+                    @Override
+                    public boolean tryReserve(long bytes, Runnable onAvailable) {
+                        return true;
+                    }
                 };
         try (BrokerConnection connection = KafkaFixture.connect();
                 Sink sink = connection.sink("out", options());
@@ -702,6 +707,11 @@ class KafkaConnectorIT {
                     @Override
                     public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
                         throw new AssertionError(cause);
+                    }
+
+                    @Override
+                    public boolean tryReserve(long bytes, Runnable onAvailable) {
+                        return true;
                     }
                 };
 

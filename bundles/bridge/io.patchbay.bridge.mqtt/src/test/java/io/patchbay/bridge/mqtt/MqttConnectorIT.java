@@ -858,6 +858,11 @@ class MqttConnectorIT {
             public boolean mirrorsRetained() {
                 return true;
             }
+
+            @Override
+            public boolean tryReserve(long bytes, Runnable onAvailable) {
+                return true;
+            }
         };
     }
 

@@ -299,4 +299,9 @@ final class TrialExchange implements HttpExchange {
     public boolean isAborted() {
         return aborted.isDone();
     }
+
+    @Override
+    public boolean reserveMemory(long bytes) {
+        return true; // only administrators of the master realm send trial requests
+    }
 }

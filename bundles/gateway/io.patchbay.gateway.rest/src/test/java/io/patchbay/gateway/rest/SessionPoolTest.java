@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -68,6 +69,16 @@ class SessionPoolTest {
         @Override
         public ListenerRegistration watch(RealmListener listener) {
             return () -> {};
+        }
+
+        @Override
+        public boolean isServing(Uri realm) {
+            return true;
+        }
+
+        @Override
+        public OptionalLong generation(Uri realm) {
+            return OptionalLong.of(0);
         }
     }
 

@@ -40,6 +40,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -74,6 +75,16 @@ class ManagementDispatcherTest {
         @Override
         public ListenerRegistration watch(RealmListener listener) {
             return () -> {};
+        }
+
+        @Override
+        public boolean isServing(Uri realm) {
+            return true;
+        }
+
+        @Override
+        public OptionalLong generation(Uri realm) {
+            return OptionalLong.of(0);
         }
     }
 

@@ -50,9 +50,7 @@ public interface RecordHandler {
      * @param onAvailable may run on any thread after a refusal; must not block
      * @return whether the record may be read
      */
-    default boolean tryReserve(long bytes, Runnable onAvailable) {
-        return true;
-    }
+    boolean tryReserve(long bytes, Runnable onAvailable);
 
     /** Returns whether the mapping replies to {@linkplain #request requests}. Constant. */
     default boolean answersRequests() {

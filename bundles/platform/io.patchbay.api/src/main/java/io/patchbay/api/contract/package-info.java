@@ -1,6 +1,8 @@
 /**
  * Read access to the contracts of a realm's procedures, topics and errors; see {@link
  * io.patchbay.api.contract.Catalog}.
+ *
+ * <p><b>Provisional.</b> This package may get a new major version in any release.
  */
 @NullMarked
 @Export

@@ -31,6 +31,11 @@ public interface HttpExchange {
                 public void onAbort(Runnable task) {
                     // Never aborted.
                 }
+
+                @Override
+                public boolean reserveMemory(long bytes) {
+                    return true;
+                }
             };
 
     /**
@@ -67,9 +72,7 @@ public interface HttpExchange {
      * @return false if the handler must drop the data and complete; the listener then replaces its
      *     response with 413 or 503
      */
-    default boolean reserveMemory(long bytes) {
-        return true;
-    }
+    boolean reserveMemory(long bytes);
 
     /**
      * Opens a budget for decoded values, with the default limit. It draws on the memory of the

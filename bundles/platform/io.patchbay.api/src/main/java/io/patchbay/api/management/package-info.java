@@ -1,6 +1,8 @@
 /**
  * The extension point for the {@code bondy.*} management procedures; see {@link
  * io.patchbay.api.management.ManagementProcedures}.
+ *
+ * <p><b>Provisional.</b> This package may get a new major version in any release.
  */
 @NullMarked
 @Export

@@ -78,25 +78,4 @@ public interface SessionPermissions {
      * The caller must then obtain a new instance.
      */
     boolean isCurrent();
-
-    /**
-     * Returns whether the session's authid now names a different account than the one that
-     * authenticated. The router closes such a session.
-     */
-    default boolean isAccountReplaced() {
-        return false;
-    }
-
-    /**
-     * Returns the time in epoch milliseconds before which the session's authid may have named
-     * another account, or 0 if there was none.
-     */
-    default long nameOwnedSince() {
-        return 0;
-    }
-
-    /** Returns whether no grant allows the action on a URI, except those with {@code {authid}}. */
-    default boolean requiresPerUserGrant(Action action, Uri uri) {
-        return false;
-    }
 }

@@ -1,6 +1,8 @@
 /**
  * Validation of untrusted values against JSON Schemas; see {@link
  * io.patchbay.api.schema.SchemaCompiler}.
+ *
+ * <p><b>Provisional.</b> This package may get a new major version in any release.
  */
 @NullMarked
 @Export

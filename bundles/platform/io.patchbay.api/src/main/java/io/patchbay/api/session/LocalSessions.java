@@ -88,17 +88,13 @@ public interface LocalSessions {
      * revocation. {@link #join} checks this itself; code that issues credentials without a session
      * must ask.
      */
-    default boolean isServing(Uri realm) {
-        return true;
-    }
+    boolean isServing(Uri realm);
 
     /**
      * Returns the number that distinguishes a realm from deleted realms with the same URI, or empty
      * if the realm does not exist. It is the same on all nodes. Does not block.
      */
-    default OptionalLong generation(Uri realm) {
-        return OptionalLong.of(0);
-    }
+    OptionalLong generation(Uri realm);
 
     /** Returns the session of any client by ID, or empty if it is not in the realm. */
     Optional<Session> find(Uri realm, long id);

@@ -1,4 +1,8 @@
-/** Replicated storage for plug-ins; see {@link io.patchbay.api.store.RealmDocuments}. */
+/**
+ * Replicated storage for plug-ins; see {@link io.patchbay.api.store.RealmDocuments}.
+ *
+ * <p><b>Provisional.</b> This package may get a new major version in any release.
+ */
 @NullMarked
 @Export
 @Version("1.0.0")

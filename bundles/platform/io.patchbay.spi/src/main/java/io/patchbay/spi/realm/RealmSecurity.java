@@ -1,6 +1,5 @@
 package io.patchbay.spi.realm;
 
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
@@ -33,5 +32,5 @@ public interface RealmSecurity {
     LoginAttempt login(@Nullable String authid, ConnectionInfo connection);
 
     /** Returns the permissions of an identity under the current grants. */
-    SessionPermissions permissions(Identity identity);
+    AccountPermissions permissions(Identity identity);
 }

@@ -470,7 +470,9 @@ public final class Broker {
         }
         long age = message.options().integer(RelayOptions.RETAINED_AGE, 0);
         boolean isFiltered = !options.filter().lists().isEmpty();
-        long rank = precedence.ofCopied(message.topic(), details, age, isFiltered, session.context().clock());
+        long rank =
+                precedence.ofCopied(
+                        message.topic(), details, age, isFiltered, session.context().clock());
         retainOnAllNodes(validator, message, options, details, publication, rank);
     }
 
@@ -545,7 +547,9 @@ public final class Broker {
      * @param stored {@code null} if none of them has received it
      */
     private static void acknowledge(
-            RequestValidator validator, Published published, @Nullable CompletableFuture<Void> stored) {
+            RequestValidator validator,
+            Published published,
+            @Nullable CompletableFuture<Void> stored) {
         RouterSession session = validator.session();
         // A write that is already done must not overtake the queued responses to earlier ones.
         if (stored == null) {

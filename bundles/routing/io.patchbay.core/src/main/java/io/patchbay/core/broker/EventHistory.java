@@ -1,6 +1,5 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.wamp.WampError;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
@@ -11,6 +10,7 @@ import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.support.memory.StorageAccount;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.EncodeLimitException;
 
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,10 @@ public final class EventHistory {
     private static final int QUEUED_EVENT_BYTES = 256;
 
     private static final NoRule NO_RULE = new NoRule();
-    private static final Refused NOT_RECORDED = new Refused(WampError.UNAVAILABLE, "its history cannot record it, because the event log is not running, its queue is full, or the event is too large");
+    private static final Refused NOT_RECORDED =
+            new Refused(
+                    WampError.UNAVAILABLE,
+                    "its history cannot record it, because the event log is not running, its queue is full, or the event is too large");
 
     /** The outcome of {@link #append}. */
     sealed interface AppendResult {}
@@ -116,9 +119,7 @@ public final class EventHistory {
         return mustWait ? binding.whenBound() : COMPLETED;
     }
 
-    /**
-     * Appends an event to the logs that match its topic. Runs on the publisher's event loop.
-     */
+    /** Appends an event to the logs that match its topic. Runs on the publisher's event loop. */
     AppendResult append(Publication publication, RouterSession publisher) {
         List<LogId> matching = isEmpty() ? List.of() : logsMatching(publication.topic);
         if (matching.isEmpty()) {

@@ -1,9 +1,9 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.support.binary.ValueCodec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -52,7 +52,7 @@ public record HistoryEvent(Dict details, Payload payload) {
 
     /** Returns whether the session would receive the event as a subscriber. Thread-safe. */
     public static boolean isAddressedTo(
-            LoggedEvent event, RouterSession session, SessionPermissions permissions) {
+            LoggedEvent event, RouterSession session, AccountPermissions permissions) {
         SubscriberFilter audience = audienceOf(event);
         return audience.includes(session)
                 && !audience.isForPredecessorOf(permissions, event.topic(), event.timeMillis());
@@ -63,7 +63,7 @@ public record HistoryEvent(Dict details, Payload payload) {
      * restricted by session ID, and does not exclude the publisher. Thread-safe.
      */
     public static boolean isVisibleTo(
-            LoggedEvent event, Identity reader, SessionPermissions permissions) {
+            LoggedEvent event, Identity reader, AccountPermissions permissions) {
         SubscriberFilter audience = audienceOf(event);
         return audience.isSessionIndependent()
                 && audience.includes(reader)

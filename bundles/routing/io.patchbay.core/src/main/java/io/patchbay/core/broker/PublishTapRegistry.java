@@ -64,10 +64,13 @@ public final class PublishTapRegistry {
      * Passes an event to all matching taps. Runs on the publisher's event loop.
      *
      * @param earlier the pending write to the event history, or {@code null}
-     * @return a future that completes when that write is done and all taps have handled the event, or {@code null} if there is nothing to wait for
+     * @return a future that completes when that write is done and all taps have handled the event,
+     *     or {@code null} if there is nothing to wait for
      */
     @Nullable CompletableFuture<Void> dispatch(
-            Publication publication, RouterSession publisher, @Nullable CompletableFuture<Void> earlier) {
+            Publication publication,
+            RouterSession publisher,
+            @Nullable CompletableFuture<Void> earlier) {
         var visitor =
                 new Consumer<PublishTap[]>() {
                     @Nullable CompletableFuture<Void> stored = earlier;

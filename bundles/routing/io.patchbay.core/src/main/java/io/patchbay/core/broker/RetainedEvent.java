@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.relay.RelayOptions;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Dict;
@@ -54,7 +54,7 @@ record RetainedEvent(
     }
 
     /** See {@link SubscriberFilter#isForPredecessorOf}. */
-    boolean isForPredecessorOf(SessionPermissions subscriber) {
+    boolean isForPredecessorOf(AccountPermissions subscriber) {
         return filter.isForPredecessorOf(subscriber, topic, publishedMicros / 1000);
     }
 

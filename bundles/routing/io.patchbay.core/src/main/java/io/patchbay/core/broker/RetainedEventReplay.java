@@ -1,10 +1,10 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.remote.RouteRegistry;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.Uri;
 
@@ -103,7 +103,7 @@ final class RetainedEventReplay {
             return false;
         }
         // The permissions of a suspended realm or a deleted user no longer know the account.
-        SessionPermissions current = session.permissions();
+        AccountPermissions current = session.permissions();
         return current.nameOwnedSince() != nameOwnedSince || event.isForPredecessorOf(current);
     }
 

@@ -20,8 +20,8 @@ import java.util.List;
  * </ol>
  *
  * <p>The result is one number per event, its rank, so that all nodes choose the same winner in
- * whichever order they get the events. The higher rank wins. For the first two kinds it is a time in
- * epoch microseconds, and the other kinds use ranges far below any real time. Thread-safe.
+ * whichever order they get the events. The higher rank wins. For the first two kinds it is a time
+ * in epoch microseconds, and the other kinds use ranges far below any real time. Thread-safe.
  */
 final class RetainedPrecedence {
     private static final long ECHO_RANK = 1;
@@ -56,7 +56,8 @@ final class RetainedPrecedence {
      *     router's clock
      * @param isFiltered whether the event has an eligible or exclude list
      */
-    long ofCopied(Uri topic, Dict details, long ageMicros, boolean isFiltered, HybridLogicalClock clock) {
+    long ofCopied(
+            Uri topic, Dict details, long ageMicros, boolean isFiltered, HybridLogicalClock clock) {
         long now = clock.nextAfter(0);
         if (mayBeEcho(topic, details)) {
             return ECHO_RANK;
@@ -71,7 +72,11 @@ final class RetainedPrecedence {
     private long unfilteredRank(Uri topic, Dict details) {
         Object path = details.get(RelayOptions.PATH);
         return retained.all(topic).stream()
-                .filter(event -> !event.isFiltered() && path != null && path.equals(event.details().get(RelayOptions.PATH)))
+                .filter(
+                        event ->
+                                !event.isFiltered()
+                                        && path != null
+                                        && path.equals(event.details().get(RelayOptions.PATH)))
                 .mapToLong(RetainedEvent::publishedMicros)
                 .findFirst()
                 .orElse(0);

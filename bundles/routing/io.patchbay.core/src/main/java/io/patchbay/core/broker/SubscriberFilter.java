@@ -1,10 +1,10 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.AuthNameList;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.InvalidOptionException;
@@ -189,7 +189,7 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) imp
      *
      * @param timeMillis the publication time in epoch milliseconds
      */
-    boolean isForPredecessorOf(SessionPermissions subscriber, Uri topic, long timeMillis) {
+    boolean isForPredecessorOf(AccountPermissions subscriber, Uri topic, long timeMillis) {
         return timeMillis < subscriber.nameOwnedSince()
                 && (hasEligibleAuthids()
                         || subscriber.requiresPerUserGrant(Action.SUBSCRIBE, topic));

@@ -3,7 +3,6 @@ package io.patchbay.core.meta;
 import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.broker.HistoryEvent;
@@ -13,6 +12,7 @@ import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.HistoryCall;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -78,7 +78,7 @@ final class HistoryAccess {
     private void startRead(MetaCall call, MatchPolicy match, Uri topic) {
         List<LogId> logs = logsCovering(match, topic);
         RouterSession caller = call.caller();
-        SessionPermissions permissions = caller.permissions();
+        AccountPermissions permissions = caller.permissions();
         dispatch(
                 call,
                 event ->
@@ -102,7 +102,7 @@ final class HistoryAccess {
         long subscription = call.id(0, "subscription");
         LogId log = logsCovering(match, topic).getFirst();
         Identity caller = call.caller().identity();
-        SessionPermissions permissions = call.caller().permissions();
+        AccountPermissions permissions = call.caller().permissions();
         dispatch(
                 call,
                 event ->

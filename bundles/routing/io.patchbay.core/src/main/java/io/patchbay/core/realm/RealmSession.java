@@ -184,7 +184,8 @@ public final class RealmSession implements OutboundQueue.GapListener {
      *   <li>a missing authorizer, if it comes from a router component.
      * </ul>
      *
-     * <p>Afterwards, {@link #authorizeAndProcess} may wait for the decision of a dynamic authorizer.
+     * <p>Afterwards, {@link #authorizeAndProcess} may wait for the decision of a dynamic
+     * authorizer.
      */
     private boolean defer(Message message) {
         if (requestQueue.isWaiting()) {
@@ -201,7 +202,8 @@ public final class RealmSession implements OutboundQueue.GapListener {
             return true;
         }
         SessionPermissions permissions = session.permissions();
-        if (permissions instanceof SuspendedSecurity.Permissions suspended && suspended.requiresAsyncCheck()) {
+        if (permissions instanceof SuspendedSecurity.Permissions suspended
+                && suspended.requiresAsyncCheck()) {
             requestQueue.await(suspended.resumed(), message, this::handle);
             return true;
         }

@@ -3,9 +3,9 @@ package io.patchbay.core.realm;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.AuthorizerDecision;
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.spi.realm.RealmSecurity;
@@ -32,13 +32,13 @@ record SuspendedSecurity(Uri uri, RealmRules rules, CompletableFuture<Void> resu
     }
 
     @Override
-    public SessionPermissions permissions(Identity identity) {
+    public AccountPermissions permissions(Identity identity) {
         return new Permissions(Identity.TRUSTED.equals(identity.authrole()), resumed);
     }
 
     /** The requests of an untrusted session are queued until {@code resumed} completes. */
     record Permissions(boolean isTrusted, CompletableFuture<Void> resumed)
-            implements SessionPermissions {
+            implements AccountPermissions {
         @Override
         public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
             return isTrusted;

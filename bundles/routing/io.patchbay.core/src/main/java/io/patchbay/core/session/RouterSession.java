@@ -1,6 +1,5 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
@@ -12,6 +11,7 @@ import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
@@ -137,7 +137,7 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     @Override
-    public SessionPermissions permissions() {
+    public AccountPermissions permissions() {
         return authorization.permissions();
     }
 

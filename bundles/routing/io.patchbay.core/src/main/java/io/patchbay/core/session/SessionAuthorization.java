@@ -5,7 +5,7 @@ import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.AuthorizerDecision;
-import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.AuthorizerPlugins.Veto;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Dict;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  */
 public final class SessionAuthorization {
     private final RouterSession session;
-    private volatile @Nullable SessionPermissions permissions;
+    private volatile @Nullable AccountPermissions permissions;
 
     /** The request being processed and its authorizers' decision; see {@link #runAuthorized}. */
     private @Nullable DecidedRequest decided;
@@ -87,7 +87,7 @@ public final class SessionAuthorization {
      * and explained to operators.
      */
     public Decision authorize(Action action, Uri uri, MatchPolicy match, RequestTrace trace) {
-        SessionPermissions current = permissions();
+        AccountPermissions current = permissions();
         Decision decision = decideInRealm(current, action, uri, match);
         if (decision != Decision.ALLOW) {
             String reason = denialReason(decision, current.isGranted(action, uri, match));
@@ -119,7 +119,7 @@ public final class SessionAuthorization {
 
     /** Returns the decision of the grants and the dynamic authorizers. */
     private Decision decideInRealm(
-            SessionPermissions current, Action action, Uri uri, MatchPolicy match) {
+            AccountPermissions current, Action action, Uri uri, MatchPolicy match) {
         if (decided == null || !decided.request().isFor(action, uri, match)) {
             return current.isAllowed(action, uri, match) ? Decision.ALLOW : Decision.DENY;
         }
@@ -140,7 +140,7 @@ public final class SessionAuthorization {
     }
 
     private static String explainDenial(
-            SessionPermissions permissions,
+            AccountPermissions permissions,
             Action action,
             Uri uri,
             MatchPolicy match,
@@ -163,14 +163,14 @@ public final class SessionAuthorization {
     }
 
     /** Returns the current permissions. Thread-safe. */
-    SessionPermissions permissions() {
-        SessionPermissions current = permissions;
+    AccountPermissions permissions() {
+        AccountPermissions current = permissions;
         return current != null && current.isCurrent() ? current : refreshPermissions();
     }
 
     /** Reloads the permissions from the realm's security policy. Thread-safe. */
-    public synchronized SessionPermissions refreshPermissions() {
-        SessionPermissions loaded = session.policy().security().permissions(session.identity());
+    public synchronized AccountPermissions refreshPermissions() {
+        AccountPermissions loaded = session.policy().security().permissions(session.identity());
         permissions = loaded;
         return loaded;
     }
@@ -180,7 +180,7 @@ public final class SessionAuthorization {
      * policy. Thread-safe.
      */
     public synchronized void releaseOutdatedPermissions() {
-        SessionPermissions current = permissions;
+        AccountPermissions current = permissions;
         if (current != null && !current.isCurrent()) {
             permissions = null;
         }

@@ -1,6 +1,5 @@
 package io.patchbay.cli.command;
 
-import picocli.CommandLine.Model.UsageMessageSpec;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 
@@ -11,6 +10,7 @@ import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -286,7 +286,8 @@ public final class Command {
                     text.append("%n%s:%n".formatted(heading));
                     for (Command command : commands) {
                         String padding = " ".repeat(width - command.name.length());
-                        text.append("  %s%s  %s%n".formatted(command.name, padding, command.summary));
+                        text.append(
+                                "  %s%s  %s%n".formatted(command.name, padding, command.summary));
                     }
                 });
         return text.toString();
@@ -314,7 +315,10 @@ public final class Command {
                                                         .stripTrailing())
                                 .toArray(String[]::new));
         if (!sections.isEmpty()) {
-            spec.usageMessage().commandListHeading("").sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> listSections());
+            spec.usageMessage()
+                    .commandListHeading("")
+                    .sectionMap()
+                    .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> listSections());
         }
         if (name.equals(PROGRAM)) {
             var exitCodes = new LinkedHashMap<String, String>();

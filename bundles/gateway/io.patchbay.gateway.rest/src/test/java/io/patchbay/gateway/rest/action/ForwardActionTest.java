@@ -83,6 +83,11 @@ class ForwardActionTest {
         void abort() {
             List.copyOf(abortCallbacks).forEach(Runnable::run);
         }
+
+        @Override
+        public boolean reserveMemory(long bytes) {
+            return true;
+        }
     }
 
     /** Forwards a request to a stub upstream that has sent only its response headers. */

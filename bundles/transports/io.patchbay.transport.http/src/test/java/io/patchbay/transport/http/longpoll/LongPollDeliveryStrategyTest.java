@@ -289,6 +289,11 @@ class LongPollDeliveryStrategyTest {
         public void onAbort(Runnable task) {
             abortCallback.complete(task);
         }
+
+        @Override
+        public boolean reserveMemory(long bytes) {
+            return true;
+        }
     }
 
     @Test
