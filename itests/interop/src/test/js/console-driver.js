@@ -27,6 +27,14 @@ globalThis.driver = {
     return Boolean(element);
   },
 
+  /** Opens a page by its tab, or else the menu entry that has it. Returns whether the page itself was chosen. */
+  open(title) {
+    const target = this.find('.page-tabs a, .sidebar a', title);
+    const entry = [...document.querySelectorAll('.sidebar a')].find((a) => a.title.split(', ').includes(title));
+    (target ?? entry)?.click();
+    return Boolean(target);
+  },
+
   /** Toggles a checkbox or selects a radio button. */
   choose(label) {
     const control = this.control(label);

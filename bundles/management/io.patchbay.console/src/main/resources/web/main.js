@@ -39,14 +39,15 @@ import { shell } from './ui/shell.js';
 
 const POLL_INTERVAL_MS = 2000;
 
+/** The entries of the menu. Each shows its pages as tabs, and is named after the first. */
 const SECTIONS = {
-  Monitoring: [overviewPage, trafficPage, topSessionsPage, topUrisPage, failuresPage, tracePage, clusterPage],
-  Routing: [sessionsPage, registrationsPage, subscriptionsPage, historyPage, contractsPage, playgroundPage],
-  'Access control': [realmsPage, usersPage, groupsPage, grantsPage, sourcesPage, permissionsPage],
-  Integration: [apisPage, bridgesPage, relaysPage],
-  System: [bundlesPage, featuresPage, logLevelsPage, auditPage],
+  Monitoring: [[overviewPage], [trafficPage, topSessionsPage, topUrisPage], [failuresPage, tracePage], [clusterPage]],
+  Routing: [[sessionsPage, registrationsPage, subscriptionsPage], [historyPage], [playgroundPage]],
+  'Access control': [[realmsPage], [usersPage, groupsPage], [grantsPage, sourcesPage, permissionsPage]],
+  Integration: [[apisPage, contractsPage], [bridgesPage, relaysPage]],
+  System: [[bundlesPage, featuresPage], [auditPage, logLevelsPage]],
 };
-const PAGES = [...Object.values(SECTIONS).flat(), mappingPage, sessionPage];
+const PAGES = [...Object.values(SECTIONS).flat(2), mappingPage, sessionPage];
 const NOT_FOUND = {
   title: 'Page not found',
   open: () => ({ view: () => emptyState('signpost-split', 'There is no such page', 'Choose one from the menu.') }),
@@ -61,8 +62,9 @@ const resources = () => current?.instance?.resources ?? [];
 const isAvailable = (page) => !tenantRealm() || page.isPerRealm || page === sessionPage;
 
 function menu() {
-  const sections = Object.entries(SECTIONS).map(([section, pages]) => [section, pages.filter(isAvailable)]);
-  return Object.fromEntries(sections.filter(([, pages]) => pages.length > 0));
+  const available = (entries) => entries.map((pages) => pages.filter(isAvailable)).filter((pages) => pages.length > 0);
+  const sections = Object.entries(SECTIONS).map(([section, entries]) => [section, available(entries)]);
+  return Object.fromEntries(sections.filter(([, entries]) => entries.length > 0));
 }
 
 function findPage(id) {

@@ -28,16 +28,26 @@ export function themeButton() {
     : iconButton('Use the dark theme', 'moon-stars', toggleTheme);
 }
 
-function sidebar(sections, currentId) {
+function sidebar(sections, currentEntry) {
   return html`
     <nav class="sidebar ${isMenuOpen ? 'open' : ''}" aria-label="Main" @click=${() => setMenuOpen(false)}>
       ${brand()}
-      ${Object.entries(sections).map(([section, pages]) => html`
+      ${Object.entries(sections).map(([section, entries]) => html`
         <div class="nav-section">${section}</div>
-        ${pages.map((page) => html`
-          <a href=${link(page.id)} aria-current=${page.id === currentId ? 'page' : nothing}>
-            ${icon(page.icon)} ${page.title}
+        ${entries.map((pages) => html`
+          <a href=${link(pages[0].id)} title=${pages.map((page) => page.title).join(', ')}
+             aria-current=${pages === currentEntry ? 'page' : nothing}>
+            ${icon(pages[0].icon)} ${pages[0].title}
           </a>`)}`)}
+    </nav>`;
+}
+
+function pageTabs(pages, currentId) {
+  return html`
+    <nav class="nav nav-underline page-tabs" aria-label="Related pages">
+      ${pages.map((page) => html`
+        <a class="nav-link ${page.id === currentId ? 'active' : ''}" href=${link(page.id)}
+           aria-current=${page.id === currentId ? 'page' : nothing}>${page.title}</a>`)}
     </nav>`;
 }
 
@@ -100,10 +110,12 @@ function content({ page, realm, instance }) {
 }
 
 export function shell(sections, current) {
+  const id = current.page.parent ?? current.page.id;
+  const entry = Object.values(sections).flat().find((pages) => pages.some((page) => page.id === id));
   return html`
-    ${sidebar(sections, current.page.parent ?? current.page.id)}
+    ${sidebar(sections, entry)}
     <div class="workspace">
       ${header()}
-      <main tabindex="-1">${content(current)}</main>
+      <main tabindex="-1">${entry?.length > 1 ? pageTabs(entry, id) : nothing}${content(current)}</main>
     </div>`;
 }

@@ -89,8 +89,10 @@ class ConsoleIT {
     void everyPageLoadsAndIsAccessible() {
         JsonNode titles =
                 browser.evaluate(
-                        "[...document.querySelectorAll('nav a')].map(a => a.innerText.trim())");
+                        "[...document.querySelectorAll('.sidebar a')].flatMap(a => a.title.split(', '))");
         assertThat(titles).isNotEmpty();
+        String menuHeight = "document.querySelector('.sidebar a:last-of-type').offsetTop + 50";
+        assertThat(browser.evaluate(menuHeight).asInt()).as("fits a laptop").isBetween(300, 800);
 
         for (JsonNode title : titles) {
             user.visit(title.asText()).checkAccessibility();

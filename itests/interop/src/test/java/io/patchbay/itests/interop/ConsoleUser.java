@@ -38,9 +38,9 @@ record ConsoleUser(Browser browser) {
         return click(label).await("!document.querySelector('dialog[open]')");
     }
 
-    /** Opens a page from the menu and waits until it has loaded its data. */
+    /** Opens a page from the menu and its tabs, and waits until it has loaded its data. */
     ConsoleUser visit(String title) {
-        return click(title)
+        return retry("open", title)
                 .await("document.querySelector('h1').textContent === " + new TextNode(title))
                 .await("!document.querySelector('.loading')");
     }
