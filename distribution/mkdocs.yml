@@ -100,6 +100,8 @@ nav:
           - Command line: reference/cli.md
           - Admin API: reference/admin-api.md
           - Management procedures: reference/management.md
+          - Realms and grants: reference/realms.md
+          - Authentication rules: reference/authentication.md
           - Metrics: reference/metrics.md
           - Limits: reference/limits.md
           - Expressions: reference/expressions.md
