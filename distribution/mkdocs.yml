@@ -105,6 +105,9 @@ nav:
           - Metrics: reference/metrics.md
           - Limits: reference/limits.md
           - Expressions: reference/expressions.md
+          - API specifications: reference/gateway.md
+          - Relay settings and forwarding: reference/relay.md
+          - Bundle lifecycle: reference/deployment.md
           - Bridge failures: reference/bridge-failures.md
           - What has been tested: reference/tested.md
       - WAMP:
