@@ -508,7 +508,7 @@ public abstract class NettyConnection implements SharingConnection {
             return false;
         }
         IncrementalTaskQueue tasks = loop.incrementalTasks();
-        if (isReading() && !tasks.mayRunNow(realm)) {
+        if (isReading() && (!tasks.mayRunNow(realm) || tasks.isTurnOfOther(realm))) {
             awaitTurn();
         }
         return tasks.beginTurn(realm);
@@ -519,7 +519,9 @@ public abstract class NettyConnection implements SharingConnection {
      * controls what each of them costs.
      */
     final void onMessageProcessed() {
-        if (loop.incrementalTasks().isTurnOver() && !pausedForTurn && takesTurns()) {
+        IncrementalTaskQueue tasks = loop.incrementalTasks();
+        // After a login, the messages behind it must not use the time of other logins.
+        if ((tasks.isTurnOver() || tasks.isTurnOfOther(realm)) && !pausedForTurn && takesTurns()) {
             awaitTurn();
         }
     }

@@ -224,6 +224,11 @@ public final class IncrementalTaskQueue {
         return current != null && loop.nanoTime() - turnEnd >= 0;
     }
 
+    /** Returns whether the running turn or step is charged to another realm than the given one. */
+    public boolean isTurnOfOther(Uri realm) {
+        return current != null && !current.equals(realm);
+    }
+
     /** Ends the turn that {@link #beginTurn} has begun. */
     public void endTurn() {
         long nanos = loop.nanoTime() - turnStart;

@@ -4,8 +4,10 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.core.session.RouterSession;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,6 +23,9 @@ final class ChannelFlowControl {
     private final Set<RouterSession> congestedSessions = new HashSet<>();
     private final List<Runnable> drainTasks = new ArrayList<>();
     private int pauseCount;
+
+    /** The number of pauses that this node holds on each sender of the peer. */
+    private final Map<RemoteFlowControl, Integer> remotePauses = new HashMap<>();
 
     ChannelFlowControl(Connection connection) {
         this.connection = connection;
@@ -80,6 +85,20 @@ final class ChannelFlowControl {
                 return;
             }
         }
+    }
+
+    /**
+     * Counts a pause of a sender on the peer, and returns whether it is the first. Only that one is
+     * sent, because a single event can cause a pause for each of its subscriptions.
+     */
+    boolean addRemotePause(RemoteFlowControl sender) {
+        return remotePauses.merge(sender, 1, Integer::sum) == 1;
+    }
+
+    /** Returns whether the last pause of a sender on the peer has ended. */
+    boolean removeRemotePause(RemoteFlowControl sender) {
+        return remotePauses.computeIfPresent(sender, (key, count) -> count == 1 ? null : count - 1)
+                == null;
     }
 
     /** Pauses or resumes reading from the peer. Pauses are reference-counted. */

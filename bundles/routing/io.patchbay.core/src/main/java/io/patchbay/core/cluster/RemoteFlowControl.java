@@ -39,11 +39,18 @@ record RemoteFlowControl(PeerChannel channel, Realm localRealm, long session)
 
     @Override
     public void pause() {
-        loop().execute(() -> channel.writer.sendControl(FrameType.PAUSE, localRealm, session));
+        loop().execute(
+                        () -> {
+                            if (channel.flow.addRemotePause(this)) {
+                                channel.writer.sendControl(FrameType.PAUSE, localRealm, session);
+                            }
+                        });
     }
 
     @Override
     public void resume() {
-        channel.writer.sendControl(FrameType.RESUME, localRealm, session);
+        if (channel.flow.removeRemotePause(this)) {
+            channel.writer.sendControl(FrameType.RESUME, localRealm, session);
+        }
     }
 }

@@ -69,8 +69,9 @@ final class CalleeSide {
         failedCallee.onCallEnded();
         failedCallee.onCallRejected();
         call.trace.step(TraceStep.Kind.DROPPED, failedCallee.session(), text, Payload.EMPTY);
-        Runnable reroute = () -> CallerSide.reroute(call, failedCallee, payload, error, text);
-        if (!call.caller.tryHandOff(failedCallee.session(), call.with(payload), reroute)) {
+        Payload detached = payload.detach();
+        Runnable reroute = () -> CallerSide.reroute(call, failedCallee, detached, error, text);
+        if (!call.caller.tryHandOff(failedCallee.session(), call.with(detached), reroute)) {
             fail(call, failedCallee, error, text);
         }
     }

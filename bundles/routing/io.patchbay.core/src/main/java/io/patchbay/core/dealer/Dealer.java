@@ -253,9 +253,9 @@ public final class Dealer {
     public void onCallReturned(DealerSession proxy, Message.Error rejection) {
         PendingCall call = proxy.invocations().complete(rejection.request());
         if (call != null) {
-            Payload payload = rejection.payload().detach();
             String text = rejection.details().string("message", "");
-            CalleeSide.returnForRerouting(call, call.callee, payload, rejection.error(), text);
+            CalleeSide.returnForRerouting(
+                    call, call.callee, rejection.payload(), rejection.error(), text);
         }
     }
 

@@ -30,6 +30,12 @@ public final class FanOutQueue {
     /** Publishers are paused above this fraction of the limit, so that it is rarely reached. */
     private static final int PAUSE_DIVISOR = 4;
 
+    /**
+     * The most events that fill the queue, however small they are. A session catches up on all of
+     * them in one step, and so may the many subscribers of another event.
+     */
+    private static final int MAX_EVENTS = 128;
+
     /** A session's position in the queue. */
     public abstract static class Receiver {
         private long nextSequence;
@@ -76,11 +82,6 @@ public final class FanOutQueue {
     /** The number of entries ever added, which no sequence number of a receiver exceeds. */
     private long addedEntries;
 
-    /**
-     * An in-process subscriber may publish while it catches up; its entries must stay till then.
-     */
-    private int catchUpDepth;
-
     FanOutQueue(LoopState loopState) {
         this.loopState = loopState;
     }
@@ -105,7 +106,7 @@ public final class FanOutQueue {
      * @return whether the event was accepted
      */
     public boolean submit(FanOut fanOut, FlowControlled publisher, Predicate<Runnable> handOff) {
-        int bytes = (int) fanOut.heapSize();
+        int bytes = (int) Math.max(fanOut.heapSize(), maxBytes() / MAX_EVENTS);
         boolean pauses = submittedBytes.addAndGet(bytes) > maxBytes() / PAUSE_DIVISOR;
         if (pauses) {
             publisher.pause();
@@ -135,9 +136,10 @@ public final class FanOutQueue {
         addedEntries++;
         queuedEntries++;
         queuedBytes += entry.bytes;
-        // Some publishers cannot be paused, and the limit on memory takes precedence over latency.
-        while (queuedBytes > maxBytes() && catchUpDepth == 0 && !events.entries.isEmpty()) {
-            events.advance();
+        // Some publishers cannot be paused, and many can each add an event before they are. Their
+        // further events wait as hand-offs, which are charged to the realm.
+        if (queuedBytes > maxBytes()) {
+            loopState.orderedTasks().hold(realm);
         }
     }
 
@@ -185,6 +187,7 @@ public final class FanOutQueue {
             }
             if (entries.isEmpty()) {
                 realms.remove(realm);
+                loopState.orderedTasks().release(realm);
             }
             return !entries.isEmpty();
         }
@@ -223,13 +226,11 @@ public final class FanOutQueue {
         /** Returns the number of events examined. */
         int catchUp(Receiver receiver) {
             int count = 0;
-            catchUpDepth++;
             for (int index = indexOf(receiver); index < entries.size(); index = indexOf(receiver)) {
                 receiver.nextSequence = firstSequence + index + 1;
                 entries.get(index).fanOut.deliverTo(receiver);
                 count++;
             }
-            catchUpDepth--;
             return count;
         }
 

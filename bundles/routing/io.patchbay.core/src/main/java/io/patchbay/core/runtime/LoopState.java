@@ -65,6 +65,10 @@ public final class LoopState {
         return fanOuts;
     }
 
+    OrderedTasks orderedTasks() {
+        return orderedTasks;
+    }
+
     MessageCounts counts() {
         return counts;
     }
@@ -159,7 +163,9 @@ public final class LoopState {
             if (!memory.acquire(data, dataBytes, isRefusable)) {
                 return false;
             }
-            FlowControlled paused = memory.isNearLimit() ? sender.input() : sender;
+            // Other realms may share the input, and must not wait for the turns of this one.
+            boolean pausesInput = memory.isNearLimit() && orderedTasks.waitingWeight(realm) == 0;
+            FlowControlled paused = pausesInput ? sender.input() : sender;
             paused.pause();
             release =
                     () -> {

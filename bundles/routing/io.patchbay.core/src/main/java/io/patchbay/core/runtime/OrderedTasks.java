@@ -19,7 +19,7 @@ final class OrderedTasks {
 
     private final IncrementalTaskQueue turns;
 
-    /** The realms that have a waiting task. */
+    /** The realms that have a waiting task, or are held. */
     private final Map<Uri, Waiting> waiting = new ConcurrentHashMap<>();
 
     OrderedTasks(IncrementalTaskQueue turns) {
@@ -43,13 +43,23 @@ final class OrderedTasks {
             turns.runInTurn(realm, task);
             return;
         }
-        Waiting tasks = waiting.get(realm);
-        if (tasks == null) {
-            tasks = new Waiting(realm);
-            waiting.put(realm, tasks);
-            turns.add(realm, tasks::takeTurn);
-        }
+        Waiting tasks = waiting.computeIfAbsent(realm, Waiting::new);
         tasks.add(new Task(task, weight));
+        tasks.proceed();
+    }
+
+    /** Makes the tasks of a realm wait until {@link #release}, however much time it has left. */
+    void hold(Uri realm) {
+        waiting.computeIfAbsent(realm, Waiting::new).isHeld = true;
+    }
+
+    /** Ends a {@link #hold}, if there is one. */
+    void release(Uri realm) {
+        Waiting tasks = waiting.get(realm);
+        if (tasks != null) {
+            tasks.isHeld = false;
+            tasks.proceed();
+        }
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes
@@ -57,6 +67,8 @@ final class OrderedTasks {
         private final Uri realm;
         private final Queue<Task> tasks = new ArrayDeque<>();
         private volatile long weight;
+        private boolean isHeld;
+        private boolean hasStep;
 
         Waiting(Uri realm) {
             this.realm = realm;
@@ -67,20 +79,33 @@ final class OrderedTasks {
             weight += task.weight;
         }
 
+        /** Requests a turn for the tasks, or stops waiting if there are none. */
+        void proceed() {
+            if (isHeld || hasStep) {
+                return;
+            }
+            if (tasks.isEmpty()) {
+                waiting.remove(realm);
+            } else {
+                hasStep = true;
+                turns.add(realm, this::takeTurn);
+            }
+        }
+
         /** Adds a new step each time, because one that throws would not be repeated. */
-        boolean takeTurn() {
+        private boolean takeTurn() {
             try {
-                do {
+                while (!isHeld && !tasks.isEmpty()) {
                     Task task = tasks.remove();
                     weight -= task.weight;
                     task.action.run();
-                } while (!tasks.isEmpty() && !turns.isTurnOver());
-            } finally {
-                if (tasks.isEmpty()) {
-                    waiting.remove(realm);
-                } else {
-                    turns.add(realm, this::takeTurn);
+                    if (turns.isTurnOver()) {
+                        break;
+                    }
                 }
+            } finally {
+                hasStep = false;
+                proceed();
             }
             return false;
         }

@@ -5,6 +5,7 @@ import static io.patchbay.support.concurrent.IncrementalTaskQueue.BATCH_SIZE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.session.RouterSession;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -156,8 +157,12 @@ class LargeFanOutTest {
         }
         publishers.forEach(each -> kit.loop(0).step());
 
-        assertThat(reader.connection().pollSent()).isNotNull();
-        assertThat(reader.received()).hasSize(publishers.size() - 1);
+        // Making room by delivering events would be one step for all subscribers of all events.
+        assertThat(reader.connection().pollSent()).isNull();
+        RouterSession session = kit.realm().session(reader.session());
+        assertThat(session.loopState().runsInline(session)).as("has room").isFalse();
+        assertThat(reader.received()).hasSize(publishers.size());
+        assertThat(session.loopState().runsInline(session)).as("has room").isTrue();
     }
 
     /** Returns the first argument of each event, and the type of each other message. */

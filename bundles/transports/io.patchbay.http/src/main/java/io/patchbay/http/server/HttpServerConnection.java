@@ -32,7 +32,9 @@ import io.patchbay.net.ShutdownEvent;
 import io.patchbay.net.http.InboundHttpQueue;
 import io.patchbay.net.http.OutgoingBody;
 import io.patchbay.net.outbound.UpgradedConnection;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.plugin.PluginGuard;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +61,9 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     private static final Set<HttpResponseStatus> KEEP_ALIVE_REJECTIONS =
             Set.of(HttpResponseStatus.NOT_FOUND, HttpResponseStatus.METHOD_NOT_ALLOWED);
 
+    /** All requests share one realm's part of the time, because their realm is not yet known. */
+    private static final Uri HTTP_REALM = Uri.of("(http)");
+
     private enum Phase {
         /** Between requests. */
         IDLE,
@@ -80,7 +85,10 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     private final ResponseWriter responseWriter;
     private final InboundHttpQueue inboundQueue;
     private final ChannelMemoryAccount memory;
+    private final IncrementalTaskQueue turns;
     private long lingerEndNanos;
+    private boolean awaitsTurn;
+    private boolean hasTurn;
 
     private @Nullable InboundRequest currentRequest;
     private Phase phase = Phase.IDLE;
@@ -95,6 +103,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         this.responseWriter = new ResponseWriter(channel, listenerContext, deadline, this);
         this.inboundQueue = new InboundHttpQueue(channel, this);
         this.memory = ChannelMemoryAccount.of(channel);
+        this.turns = listenerContext.loops().loop(channel.eventLoop()).incrementalTasks();
     }
 
     @Override
@@ -204,14 +213,48 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     @Override
     public boolean canHandle(HttpObject part) {
         return switch (phase) {
-            case IDLE, RECEIVING, DRAINING -> true;
+            case IDLE, RECEIVING -> mayRunNow();
+            case DRAINING -> true;
             case HANDLING, WRITING -> currentRequest().canAccept(part);
             case CLOSING -> false;
         };
     }
 
+    /**
+     * Returns whether input may be handled now, and otherwise waits for a turn. While connections
+     * wait, each gets one request per turn, so that a new one is not stuck behind pipelines.
+     */
+    private boolean mayRunNow() {
+        if (!hasTurn
+                && !awaitsTurn
+                && (turns.hasTasks(HTTP_REALM) || !turns.mayRunNow(HTTP_REALM))) {
+            awaitsTurn = true;
+            turns.add(HTTP_REALM, this::takeTurn);
+        }
+        return !awaitsTurn;
+    }
+
+    private boolean takeTurn() {
+        awaitsTurn = false;
+        hasTurn = true;
+        try {
+            if (!inboundQueue.isEmpty()) { // otherwise the channel is closed or has been upgraded
+                inboundQueue.drain();
+            }
+        } catch (RuntimeException e) {
+            onFailed(e);
+        } finally {
+            hasTurn = false;
+        }
+        return false;
+    }
+
     @Override
     public void handle(HttpObject part) {
+        turns.runInTurn(HTTP_REALM, () -> handleInTurn(part));
+    }
+
+    private void handleInTurn(HttpObject part) {
         onBytesRead();
         if (part instanceof HttpRequest head) {
             currentRequest = newRequest(RequestHead.of(head));
@@ -352,6 +395,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
 
     private void dispatch(InboundRequest request) {
         phase = Phase.HANDLING;
+        hasTurn = false;
         deadline.set(request.responseTimeout());
         if (request.rejection().isPresent()) {
             HttpResponseStatus status = request.rejection().get();

@@ -14,9 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -145,6 +147,38 @@ class HttpProtocolTest {
                 assertThat(client.readResponse()).endsWith("GET /e {} ");
             }
         }
+    }
+
+    @Test
+    void letsTheEventLoopPollBetweenSlowPipelinedRequests() throws IOException {
+        int requests = 80;
+        var order = new CopyOnWriteArrayList<String>();
+        fixture.mount(
+                "/s",
+                request -> {
+                    if (order.size() == 1) {
+                        request.exchange()
+                                .loop()
+                                .orElseThrow()
+                                .schedule(() -> order.add("timer"), Duration.ZERO);
+                    }
+                    order.add("request");
+                    long start = System.nanoTime();
+                    while (System.nanoTime() - start < 5_000_000) {
+                        Thread.onSpinWait();
+                    }
+                    return CompletableFuture.completedFuture(
+                            HttpResponse.of(200, "text/plain", "ok"));
+                });
+
+        try (RawHttpClient client = fixture.connect()) {
+            client.send("GET /s HTTP/1.1\r\nhost: x\r\n\r\n".repeat(requests));
+            for (int i = 0; i < requests; i++) {
+                assertThat(client.readResponse()).endsWith("ok");
+            }
+        }
+
+        assertThat(order.indexOf("timer")).isBetween(1, requests / 2);
     }
 
     @Test

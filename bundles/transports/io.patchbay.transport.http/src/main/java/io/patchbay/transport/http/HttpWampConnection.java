@@ -329,7 +329,9 @@ final class HttpWampConnection implements SharingConnection {
 
     private void deliver() {
         deliveryScheduled = false;
-        if (loop.incrementalTasks().mayRunNow(realm)) {
+        if (loop.incrementalTasks().isTurnOfOther(realm)) {
+            deliverLater();
+        } else if (loop.incrementalTasks().mayRunNow(realm)) {
             loop.incrementalTasks().runInTurn(realm, this::deliverInTurn);
         } else {
             awaitTurn();
@@ -339,7 +341,8 @@ final class HttpWampConnection implements SharingConnection {
     private void deliverInTurn() {
         int remainingBytes = MAX_BYTES_PER_ITERATION;
         while (reading && closeReason == null && handler != null && !sendRequests.isEmpty()) {
-            if (loop.incrementalTasks().isTurnOver()) {
+            if (loop.incrementalTasks().isTurnOver()
+                    || loop.incrementalTasks().isTurnOfOther(realm)) {
                 awaitTurn();
                 return;
             }
