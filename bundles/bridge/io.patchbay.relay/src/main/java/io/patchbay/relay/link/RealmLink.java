@@ -231,8 +231,6 @@ public final class RealmLink {
     void onRemoteJoined(Dict welcome) {
         remoteClient.setFeatures(RouterFeatures.of(welcome));
         counters.connects.increment();
-        cancel(outageTimer);
-        outageTimer = null;
         boolean isNew = localSession == null;
         if (isNew && !joinLocalRealm()) {
             restart("realm " + realm.uri() + " does not exist on the local router");
@@ -313,6 +311,7 @@ public final class RealmLink {
     }
 
     private void onStandby(String reason) {
+        endOutage();
         if (isForwarding) {
             restart(reason);
         } else if (state != State.STANDBY) {
@@ -327,6 +326,7 @@ public final class RealmLink {
         if (remoteSession == null || state == State.CONNECTED) {
             return;
         }
+        endOutage();
         boolean isResumed = isForwarding;
         isForwarding = true;
         state = State.CONNECTED;
@@ -380,7 +380,12 @@ public final class RealmLink {
                 "Relay {}: the outage exceeded outage.max_time; discarding buffered"
                         + " messages and leaving the local realm",
                 name);
-        leaveLocalRealm();
+        if (remoteClient.isOpen()) {
+            // Only a new remote session joins the local realm again.
+            restart("forwarding did not resume within outage.max_time");
+        } else {
+            leaveLocalRealm();
+        }
     }
 
     private void onDisconnected(String reason) {
@@ -426,9 +431,17 @@ public final class RealmLink {
             previous.close();
             onRemoteLost();
         }
+        endOutage();
+        leaveLocalRealm();
+    }
+
+    /**
+     * An outage lasts until the election is decided. If WELCOME ended it, a remote router that
+     * drops or ignores each new session would keep the messages in the buffer forever.
+     */
+    private void endOutage() {
         cancel(outageTimer);
         outageTimer = null;
-        leaveLocalRealm();
     }
 
     /** Discards buffered messages and closes the local session. */

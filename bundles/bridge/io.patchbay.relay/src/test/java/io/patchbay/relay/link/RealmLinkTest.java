@@ -23,10 +23,13 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +40,10 @@ import java.util.function.Function;
 class RealmLinkTest implements ClientTransport {
     private static final String TOPIC = "com.acme.orders";
     private static final long SUBSCRIPTION = 5;
+    private static final String WELCOME = "[2, 1, {\"roles\": {\"broker\": {}}}]";
+
+    /** Refuses the topic of the election, so that the link forwards at once. */
+    private static final String NO_ELECTION = "[8, 32, 1, {}, \"wamp.error.not_authorized\"]";
 
     private final ManualLoop loop = new ManualLoop();
     private Function<Connection, ConnectionHandler> onOpen;
@@ -44,6 +51,59 @@ class RealmLinkTest implements ClientTransport {
 
     @Test
     void describesBufferedMessagesUntilOutageTimesOut() {
+        RealmLink link = disconnectAndBuffer();
+        assertThat(link.describeBuffered().orElseThrow())
+                .contains("core (com.acme)", "2 messages", "outage.max_time of 30 s");
+
+        loop.advance(link.relay().outage().maxTime());
+
+        assertDiscarded(link);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void outageTimesOutIfRemoteWelcomesButForwardingNeverResumes(boolean closes) {
+        RealmLink link = disconnectAndBuffer();
+        Duration half = link.relay().outage().maxTime().dividedBy(2);
+        loop.advance(half);
+        ConnectionHandler remote = acceptConnection(WELCOME);
+        if (closes) {
+            remote.closed();
+        }
+
+        loop.advance(half);
+
+        assertDiscarded(link);
+    }
+
+    @Test
+    void outageEndsWhenForwardingResumes() {
+        RealmLink link = disconnectAndBuffer();
+        Duration half = link.relay().outage().maxTime().dividedBy(2);
+        loop.advance(half);
+        acceptConnection(WELCOME, NO_ELECTION);
+
+        loop.advance(half);
+
+        assertThat(link.state()).isEqualTo(RealmLink.State.CONNECTED);
+        assertThat(link.describeBuffered()).isEmpty();
+        assertThat(link.counters().dropped.sum()).isZero();
+        stop(link);
+    }
+
+    private void assertDiscarded(RealmLink link) {
+        assertThat(link.describeBuffered()).isEmpty();
+        assertThat(link.counters().dropped.sum()).isEqualTo(2);
+        stop(link);
+    }
+
+    private void stop(RealmLink link) {
+        link.stop(() -> {});
+        loop.runUntilIdle();
+    }
+
+    /** Returns a link that has lost its connection, and has buffered two events since. */
+    private RealmLink disconnectAndBuffer() {
         Map<String, Object> realm =
                 Map.of("uri", "com.acme", "topics", List.of(Map.of("uri", TOPIC)));
         RelaySpec spec =
@@ -61,7 +121,7 @@ class RealmLinkTest implements ClientTransport {
         var link = new RealmLink(spec, spec.realms().getFirst(), null, context);
         link.start();
         loop.runUntilIdle();
-        ConnectionHandler remote = acceptConnection();
+        ConnectionHandler remote = acceptConnection(WELCOME, NO_ELECTION);
         assertThat(link.state()).isEqualTo(RealmLink.State.CONNECTED);
 
         remote.closed();
@@ -69,18 +129,10 @@ class RealmLinkTest implements ClientTransport {
         local.receive(new Message.Event(SUBSCRIPTION, 1, Dict.EMPTY, Payload.of("a")));
         local.receive(new Message.Event(SUBSCRIPTION, 2, Dict.EMPTY, Payload.of("b")));
         loop.runUntilIdle();
-        assertThat(link.describeBuffered().orElseThrow())
-                .contains("core (com.acme)", "2 messages", "outage.max_time of 30 s");
-
-        loop.advance(spec.outage().maxTime());
-        assertThat(link.describeBuffered()).isEmpty();
-        assertThat(link.counters().dropped.sum()).isEqualTo(2);
-        link.stop(() -> {});
-        loop.runUntilIdle();
+        return link;
     }
 
-    /** Refuses the topic of the election, so that the link forwards at once. */
-    private ConnectionHandler acceptConnection() {
+    private ConnectionHandler acceptConnection(String... messages) {
         ConnectionHandler remote =
                 onOpen.apply(
                         stub(
@@ -91,10 +143,7 @@ class RealmLinkTest implements ClientTransport {
                                             case "pendingBytes" -> (Object) 0L;
                                             default -> null;
                                         }));
-        for (String message :
-                List.of(
-                        "[2, 1, {\"roles\": {\"broker\": {}}}]",
-                        "[8, 32, 1, {}, \"wamp.error.not_authorized\"]")) {
+        for (String message : messages) {
             byte[] bytes = message.getBytes(UTF_8);
             remote.receive(bytes, 0, bytes.length);
             loop.runUntilIdle();
