@@ -78,6 +78,9 @@ final class LinkAndMappingManager implements AutoCloseable {
 
     private static final long RETRY_START_NANOS = 10_000_000_000L;
 
+    private static final String FORMER_QUEUE_REMEDY =
+            "make it outbound and at_least_once to send them, or delete it and purge its data";
+
     private final ProblemReporter problems = new ProblemReporter();
     private final BridgeContext context;
     private final UnaryOperator<Map<String, Object>> secretResolver;
@@ -319,9 +322,10 @@ final class LinkAndMappingManager implements AutoCloseable {
     private void updateRequiredQueues(List<String> unstarted) {
         var queues = new HashSet<>(unstarted);
         var deadLetters = new HashSet<>(unstarted);
+        Set<String> withFormerQueue = describeFormerQueues().keySet();
         for (RunningMapping mapping : mappings.values()) {
             deadLetters.add(mapping.dataId);
-            if (hasDurableQueue(mapping) || formerQueueErrors.containsKey(mapping.spec().name())) {
+            if (hasDurableQueue(mapping) || withFormerQueue.contains(mapping.spec().name())) {
                 queues.add(mapping.dataId);
             }
         }
@@ -504,7 +508,8 @@ final class LinkAndMappingManager implements AutoCloseable {
                     .ifPresent(
                             text -> pending.add("mapping " + mapping.spec().name() + ": " + text));
         }
-        formerQueueErrors.forEach((name, error) -> pending.add("mapping " + name + ": " + error));
+        describeFormerQueues()
+                .forEach((name, error) -> pending.add("mapping " + name + ": " + error));
         pending.addAll(context.data().catalog().describeAllExcept(open));
         return pending;
     }
@@ -606,6 +611,30 @@ final class LinkAndMappingManager implements AutoCloseable {
         }
     }
 
+    /**
+     * Describes by mapping the events that nothing sends, because the mapping has ceased to use a
+     * durable queue. Includes the copies of other nodes' queues: such a copy is the only one once
+     * its node has been replaced, and only an open queue can take it over or release it.
+     */
+    private Map<String, String> describeFormerQueues() {
+        var errors = new HashMap<>(formerQueueErrors);
+        for (RunningMapping mapping : mappings.values()) {
+            if (hasDurableQueue(mapping)) {
+                continue;
+            }
+            for (var copy : context.replicator().status(mapping.dataId).replicaBytes().entrySet()) {
+                if (copy.getValue() > 0) {
+                    errors.putIfAbsent(
+                            mapping.spec().name(),
+                            "%d bytes of events remain in a copy of the former queue of %s; %s"
+                                    .formatted(
+                                            copy.getValue(), copy.getKey(), FORMER_QUEUE_REMEDY));
+                }
+            }
+        }
+        return errors;
+    }
+
     /** Reports the events that a mapping has queued before it ceased to use a durable queue. */
     private void checkFormerQueue(RunningMapping mapping) {
         Path directory = mapping.directory().resolve("queue");
@@ -618,8 +647,8 @@ final class LinkAndMappingManager implements AutoCloseable {
                 formerQueueErrors.put(
                         mapping.spec().name(),
                         queue.size()
-                                + " events remain in its former queue; make it outbound and"
-                                + " at_least_once to send them, or delete it and purge its data");
+                                + " events remain in its former queue; "
+                                + FORMER_QUEUE_REMEDY);
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("Failed to read {}; keeping the files", directory, e);
@@ -870,7 +899,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         links().forEach((name, link) -> errors.put(name, link.currentError()));
         errors.values().removeIf(String::isEmpty);
         problems.replaceAll(ProblemKind.BRIDGE_LINK_DOWN, errors);
-        var blocked = new HashMap<>(formerQueueErrors);
+        Map<String, String> blocked = describeFormerQueues();
         blocked.putAll(startErrors);
         List<RunningMapping.Snapshot> snapshots =
                 mappings().stream()

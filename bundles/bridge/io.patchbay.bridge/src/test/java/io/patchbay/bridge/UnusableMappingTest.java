@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** Tests that a mapping which exists, but which a node cannot use, is not treated as deleted. */
 @Timeout(120)
@@ -221,6 +222,42 @@ class UnusableMappingTest {
         reconcile();
 
         assertThat(closedQueueBytes()).isZero();
+    }
+
+    /** The copy may be the only one, as when the node that had the queue has been replaced. */
+    @Test
+    void reportsCopyOfFormerQueue() throws IOException {
+        startWithQueuedEvent();
+        stop();
+        Path data = base.resolve("data/bridge");
+        Path copy = Files.createDirectories(data.resolve("_replicas/" + DATA_ID + "/1-n2.replica"));
+        try (Stream<Path> files = Files.list(data.resolve(DATA_ID + "/queue"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        Files.copy(
+                data.resolve(DATA_ID + "/queue.state"), copy.resolveSibling("1-n2.replica.state"));
+        start();
+        addConnector();
+        await().until(() -> received.size() == 1);
+        await().until(() -> component.bridges().mapping(NAME).get().queueDepth().size() == 0);
+        assertThat(component.bridges().describeUnmovable()).isEmpty();
+
+        put(MAPPINGS, NAME, MAPPING.replace("at_least", "at_most"));
+        reconcile();
+        component.bridges().reportFailingLinks();
+
+        String[] expected = {
+            "copy of the former queue of n2", "make it outbound and at_least_once"
+        };
+        assertThat(NodeHealth.problems()).asString().contains(expected);
+        await().untilAsserted(
+                        () ->
+                                assertThat(component.bridges().describeUnmovable())
+                                        .singleElement()
+                                        .asString()
+                                        .contains(expected));
     }
 
     /** Returns what a new node would wait for. */
