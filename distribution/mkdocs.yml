@@ -109,6 +109,8 @@ nav:
           - Relay settings and forwarding: reference/relay.md
           - Bundle lifecycle: reference/deployment.md
           - Bridge failures: reference/bridge-failures.md
+          - Links and mappings: reference/bridges.md
+          - Cluster behavior: reference/clustering.md
           - What has been tested: reference/tested.md
       - WAMP:
           - WAMP compliance: reference/wamp-compliance.md

@@ -30,21 +30,17 @@ class ClusteringPageIT {
                         .results()
                         .map(block -> block.group(1))
                         .toList();
-        assertThat(blocks).hasSize(3);
+        assertThat(blocks).hasSize(4);
         try (RouterProcess installation = RouterProcess.in(folder)) {
             Files.writeString(
                     installation.etc("patchbay.properties"),
                     "port.offset = $[env:PATCHBAY_PORT_OFFSET;default=0]\n");
             String port = Integer.toString(freePort());
             // The commands that inspect the cluster must run before it stops.
-            String stop = "bin/patchbay stop --name n2";
             String inspect =
-                    blocks.get(2).replaceAll("(?m)^bin/patchbay \\S+ \\S+", "$0 --name n1");
-            run(
-                    installation,
-                    port,
-                    blocks.get(0).replace("18086", port).replace(stop, inspect + stop));
-            run(installation, port, blocks.get(1));
+                    blocks.get(3).replaceAll("(?m)^bin/patchbay \\S+ \\S+", "$0 --name n1");
+            run(installation, port, blocks.get(0).replace("18086", port) + inspect + blocks.get(1));
+            run(installation, port, blocks.get(2));
 
             assertThat(installation.base().resolve("nodes/n2/log/console.log"))
                     .content()

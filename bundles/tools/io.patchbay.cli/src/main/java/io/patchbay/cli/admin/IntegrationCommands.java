@@ -149,7 +149,7 @@ public final class IntegrationCommands {
                                 .example(
                                         "sensors --link mqtt --from 'sensors/#' --set from.encoding=json")
                                 .details(
-                                        "Create the link first with 'patchbay bridge link add'. See docs/guides/bridges.md for all fields.")
+                                        "Create the link first with 'patchbay bridge link add'. See docs/reference/bridges.md for all fields.")
                                 .namedBy("name", "NAME", "Name of the mapping")
                                 .field("bridge", Option.of("--link", "LINK", "Name of the link."))
                                 .field("match.topic", TOPIC)
