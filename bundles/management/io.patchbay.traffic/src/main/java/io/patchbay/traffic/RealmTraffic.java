@@ -69,8 +69,8 @@ final class RealmTraffic implements TrafficMonitor {
     }
 
     @Override
-    public void onDropped() {
-        dropped.increment();
+    public void onDropped(int count) {
+        dropped.add(count);
     }
 
     @Override

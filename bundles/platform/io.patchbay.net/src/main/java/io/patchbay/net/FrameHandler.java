@@ -135,6 +135,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             }
             read(in);
             chargeInput();
+            connection.setReceivingLargeFrame(
+                    !hasBacklog && bufferedBytes >= SharedReadBufferAllocator.SMALL_READ_BYTES);
         } finally {
             in.release();
             if (hasTurn) {

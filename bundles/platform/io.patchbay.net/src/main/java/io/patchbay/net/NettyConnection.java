@@ -106,6 +106,7 @@ public abstract class NettyConnection implements SharingConnection {
     private boolean pausedByTransport;
     private boolean pausedByCongestion;
     private boolean pausedForTurn;
+    private boolean isReceivingLargeFrame;
     private boolean reading = true;
     private int readStateChanges;
     private boolean resumeScheduled;
@@ -268,6 +269,7 @@ public abstract class NettyConnection implements SharingConnection {
     public final void attach(ConnectionHandler newHandler) {
         handler = newHandler;
         channel.attr(KEY).set(this);
+        SharedReadBufferAllocator.attach(this);
     }
 
     /** Returns the channel's connection, or null before {@link #attach}. */
@@ -524,6 +526,21 @@ public abstract class NettyConnection implements SharingConnection {
         if ((tasks.isTurnOver() || tasks.isTurnOfOther(realm)) && !pausedForTurn && takesTurns()) {
             awaitTurn();
         }
+    }
+
+    /**
+     * Returns whether the next read should be small. What a short turn leaves of a read is
+     * buffered, which with many busy connections would exhaust the realm's memory for input. In the
+     * socket, it causes back-pressure instead.
+     */
+    final boolean readsLittle() {
+        return !isReceivingLargeFrame
+                && isReading()
+                && loop.incrementalTasks().isNextTurnShort(realm);
+    }
+
+    final void setReceivingLargeFrame(boolean isReceiving) {
+        isReceivingLargeFrame = isReceiving;
     }
 
     private void awaitTurn() {

@@ -29,7 +29,8 @@ public final class NettyLoop implements EventLoopExecutor, IncrementalTaskQueue.
     private final byte[] scratch = new byte[SCRATCH_BYTES];
     private final FrameBufferPool frameBuffers;
     private final LargeMessageLimiter largeMessages;
-    private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
+    private final SharedReadBufferAllocator.SharedBuffer readBuffer =
+            new SharedReadBufferAllocator.SharedBuffer();
     private final Runnable flush = this::flush;
     private final IncrementalTaskQueue incrementalTasks = new IncrementalTaskQueue(this);
     private List<NettyConnection> dirty = new ArrayList<>();
@@ -98,12 +99,12 @@ public final class NettyLoop implements EventLoopExecutor, IncrementalTaskQueue.
     }
 
     /**
-     * Returns an allocator that lets this loop's channels share one read buffer. Set it before the
+     * Returns an allocator for one channel, which uses this loop's read buffer. Set it before the
      * first read, and only if the first handler releases every buffer before {@code channelRead}
      * returns. It is unsuitable for TLS and Netty's decoders, which retain buffers.
      */
     public RecvByteBufAllocator readBuffers() {
-        return readBuffers;
+        return new SharedReadBufferAllocator(readBuffer);
     }
 
     /**
@@ -129,7 +130,7 @@ public final class NettyLoop implements EventLoopExecutor, IncrementalTaskQueue.
 
     /** Releases the read buffer after the loop's thread has terminated. */
     void release() {
-        readBuffers.release();
+        readBuffer.release();
     }
 
     private void flush() {

@@ -16,35 +16,54 @@ import org.jspecify.annotations.Nullable;
 final class SharedReadBufferAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int BYTES = 64 * 1024;
 
+    /** The size of a read that may have to be buffered; see {@link NettyConnection#readsLittle}. */
+    static final int SMALL_READ_BYTES = 4 * 1024;
+
     /** The number of reads before yielding to the loop's other connections. */
     private static final int MAX_READS_PER_ITERATION = 4;
 
-    private @Nullable ByteBuf buffer;
+    private final SharedBuffer shared;
+    private @Nullable NettyConnection connection;
 
-    SharedReadBufferAllocator() {
+    /** The read buffer of one event loop. */
+    static final class SharedBuffer {
+        private @Nullable ByteBuf buffer;
+
+        void release() {
+            if (buffer != null) {
+                buffer.release();
+                buffer = null;
+            }
+        }
+
+        private ByteBuf acquire() {
+            ByteBuf free = buffer;
+            if (free == null || free.refCnt() > 1) {
+                release();
+                free = Unpooled.directBuffer(BYTES, BYTES);
+                buffer = free;
+            }
+            return free.clear().retain();
+        }
+    }
+
+    /** Creates the allocator of one channel. */
+    SharedReadBufferAllocator(SharedBuffer shared) {
         super(MAX_READS_PER_ITERATION);
+        this.shared = shared;
+    }
+
+    /** Lets a connection limit the reads of its channel, if that uses this kind of allocator. */
+    static void attach(NettyConnection connection) {
+        if (connection.channel().config().getRecvByteBufAllocator()
+                instanceof SharedReadBufferAllocator allocator) {
+            allocator.connection = connection;
+        }
     }
 
     @Override
     public Handle newHandle() {
         return new SharedHandle();
-    }
-
-    void release() {
-        if (buffer != null) {
-            buffer.release();
-            buffer = null;
-        }
-    }
-
-    private ByteBuf acquire() {
-        ByteBuf free = buffer;
-        if (free == null || free.refCnt() > 1) {
-            release();
-            free = Unpooled.directBuffer(BYTES, BYTES);
-            buffer = free;
-        }
-        return free.clear().retain();
     }
 
     private final class SharedHandle extends MaxMessageHandle {
@@ -55,7 +74,8 @@ final class SharedReadBufferAllocator extends DefaultMaxMessagesRecvByteBufAlloc
 
         @Override
         public ByteBuf allocate(ByteBufAllocator ignored) {
-            return acquire();
+            boolean isSmall = connection != null && connection.readsLittle();
+            return isSmall ? shared.acquire().slice(0, SMALL_READ_BYTES).clear() : shared.acquire();
         }
     }
 }

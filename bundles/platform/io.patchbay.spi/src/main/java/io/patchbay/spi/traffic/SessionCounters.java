@@ -66,11 +66,9 @@ public final class SessionCounters {
         recentBytesOut += (float) bytes;
     }
 
-    /** Counts an event or invocation that the client did not get. */
-    public void countDrop() {
-        if (dropped < Integer.MAX_VALUE) {
-            dropped++;
-        }
+    /** Counts events or invocations that the client did not get. */
+    public void countDrops(int count) {
+        dropped = (int) Math.min((long) dropped + count, Integer.MAX_VALUE);
     }
 
     private void decay() {

@@ -32,8 +32,8 @@ public interface TrafficMonitor {
     /** Counts a call or publication that the router rejected. The URI may be invalid. */
     default void onRejected(UriKind kind, Uri uri, Uri error) {}
 
-    /** Counts an event or invocation that a receiver did not get. */
-    default void onDropped() {}
+    /** Counts events or invocations that a receiver did not get. */
+    default void onDropped(int count) {}
 
     /** Returns whether to report the steps of new requests. */
     default boolean isTracing() {

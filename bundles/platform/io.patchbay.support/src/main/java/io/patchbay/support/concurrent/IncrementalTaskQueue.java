@@ -206,10 +206,18 @@ public final class IncrementalTaskQueue {
         if (current != null) {
             return false;
         }
-        // While tasks of the realm wait, more connections must not gain it more time.
-        long remaining = isRunning && hasTasks(realm) ? 0 : ALLOWANCE_NANOS - usedNanos(realm);
-        begin(realm, loop.nanoTime(), Math.max(remaining, SHORT_TURN_NANOS));
+        begin(realm, loop.nanoTime(), Math.max(allowanceNanos(realm), SHORT_TURN_NANOS));
         return true;
+    }
+
+    /** Returns whether a realm gets at most a short turn, enough for a few typical messages. */
+    public boolean isNextTurnShort(Uri realm) {
+        return allowanceNanos(realm) <= SHORT_TURN_NANOS;
+    }
+
+    private long allowanceNanos(Uri realm) {
+        // While tasks of the realm wait, more connections must not gain it more time.
+        return isRunning && hasTasks(realm) ? 0 : ALLOWANCE_NANOS - usedNanos(realm);
     }
 
     private void begin(Uri realm, long now, long nanos) {

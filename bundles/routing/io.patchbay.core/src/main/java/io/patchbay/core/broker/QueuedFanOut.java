@@ -54,7 +54,7 @@ final class QueuedFanOut implements FanOutQueue.FanOut {
 
     private void onFailure(RouterSession session, RuntimeException cause) {
         session.counters().eventsDropped.increment();
-        session.countDrop();
+        session.countDrops(1);
         publication.publisher().onEventLost();
         if (!hasFailed) {
             hasFailed = true;

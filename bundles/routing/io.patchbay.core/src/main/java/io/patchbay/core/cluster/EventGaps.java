@@ -3,6 +3,9 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.broker.MissedEvents;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.HandOffMemory;
+import io.patchbay.core.session.RequestTrace;
+import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
@@ -11,6 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -29,6 +34,9 @@ final class EventGaps {
     private final AtomicBoolean isReportScheduled = new AtomicBoolean();
     private EventLoopExecutor.@Nullable Timer timer;
     private boolean isFirstReport = true;
+
+    /** The number of the peer's events that this channel has refused since the last report. */
+    private final Map<Realm, Long> refusedEvents = new HashMap<>();
 
     EventGaps(PeerChannel channel) {
         this.channel = channel;
@@ -93,13 +101,35 @@ final class EventGaps {
                 || realm.routeDigest().snapshot().count() > 0;
     }
 
+    /**
+     * Counts an event of the peer for which the realm has no memory, and tells the local
+     * subscribers shortly. Runs on the event loop of the channel that received it.
+     */
+    void onEventRefused(Realm realm, Message.Publish event) {
+        channel.counters().eventsDropped.increment();
+        realm.policy().monitor().onDropped(1);
+        RequestTrace.ofForwarded(realm.policy(), event)
+                .step(TraceStep.Kind.DROPPED, HandOffMemory.EXHAUSTED);
+        if (refusedEvents.isEmpty()) {
+            channel.loop().schedule(this::reportRefusedEvents, REPORT_DELAY);
+        }
+        refusedEvents.merge(realm, 1L, Long::sum);
+    }
+
+    private void reportRefusedEvents() {
+        refusedEvents.forEach(this::reportLocally);
+        refusedEvents.clear();
+    }
+
     /** Tells the local subscribers that they may have missed an unknown number of peer events. */
     void reportLocally() {
-        for (Realm realm : channel.protocol.realms.all()) {
-            var publisher = new RemoteFlowControl(channel, realm, 0);
-            Message.Publish event = MissedEvents.gapEvent(channel.peerNode.node().name(), 0);
-            realm.broker().receive(channel.counters(), publisher, event, true);
-        }
+        channel.protocol.realms.all().forEach(realm -> reportLocally(realm, 0));
+    }
+
+    private void reportLocally(Realm realm, long discarded) {
+        var publisher = new RemoteFlowControl(channel, realm, 0);
+        Message.Publish event = MissedEvents.gapEvent(channel.peerNode.node().name(), discarded);
+        realm.broker().receive(channel.counters(), publisher, event, true);
     }
 
     /** Reports the loss at once, because a peer that has crashed never will. */

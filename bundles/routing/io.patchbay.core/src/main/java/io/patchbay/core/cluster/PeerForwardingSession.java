@@ -108,7 +108,7 @@ final class PeerForwardingSession extends ChannelSession implements RemoteDealer
     /** Counts a lost event. Thread-safe. */
     private void drop(Publish event) {
         channel.peerNode.onEventDropped(channel.counters(), realm);
-        realm.policy().monitor().onDropped();
+        realm.policy().monitor().onDropped(1);
         RequestTrace.ofForwarded(realm.policy(), event)
                 .nodeStep(
                         TraceStep.Kind.DROPPED,

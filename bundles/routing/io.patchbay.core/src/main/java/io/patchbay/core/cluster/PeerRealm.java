@@ -300,7 +300,7 @@ final class PeerRealm implements RemoteDealer {
         if (proxy == null) {
             forwardRetained(publisher, message);
             peerNode.onEventDropped(publisher.counters(), realm);
-            realm.policy().monitor().onDropped();
+            realm.policy().monitor().onDropped(1);
             RequestTrace.ofForwarded(realm.policy(), message)
                     .nodeStep(TraceStep.Kind.DROPPED, node(), "the node is not connected");
         } else {

@@ -39,7 +39,7 @@ final class CalleeSide {
                     call, callee, payload, WampError.NO_SUCH_PROCEDURE, CallerSide.CALLEE_LEFT);
         } else if (!offer(call, session, payload) || !invocations.admitAnother()) {
             session.counters().invocationsRejected.increment();
-            session.countDrop();
+            session.countDrops(1);
             returnForRerouting(call, callee, payload, WampError.UNAVAILABLE, OVERLOADED);
         } else if (send(call, callee, invocations.nextId(), call.options.progress(), payload)) {
             call.invocation = invocations.nextId();

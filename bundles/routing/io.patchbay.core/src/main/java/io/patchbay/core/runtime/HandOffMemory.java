@@ -54,6 +54,11 @@ public final class HandOffMemory {
         return fits;
     }
 
+    /** Returns whether {@link #admits} refuses even the smallest publication. */
+    public boolean isFull() {
+        return account.bytes() > account.threshold(Use.TRAFFIC) / 8 * 7;
+    }
+
     boolean isNearLimit() {
         return account.isNearThreshold(Use.TRAFFIC);
     }

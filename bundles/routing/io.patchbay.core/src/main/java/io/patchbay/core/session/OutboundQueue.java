@@ -282,9 +282,7 @@ public final class OutboundQueue {
     /** Counts events that the session did not get, and reports them to it as a gap. */
     public void onEventsDropped(int count) {
         session.counters().eventsDropped.add(count);
-        for (int i = 0; i < count; i++) {
-            session.countDrop();
-        }
+        session.countDrops(count);
         if (missedEvents == 0 && session.isOpen()) {
             gapTimer = session.loop().schedule(this::reportGap, GAP_REPORT_DELAY);
         }

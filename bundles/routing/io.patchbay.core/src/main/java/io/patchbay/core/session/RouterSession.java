@@ -120,10 +120,10 @@ public final class RouterSession implements Session, FlowControlled {
         return traffic;
     }
 
-    /** Counts an event or invocation that the session did not get. */
-    public void countDrop() {
-        traffic.countDrop();
-        policy.monitor().onDropped();
+    /** Counts events or invocations that the session did not get. */
+    public void countDrops(int count) {
+        traffic.countDrops(count);
+        policy.monitor().onDropped(count);
     }
 
     @Override

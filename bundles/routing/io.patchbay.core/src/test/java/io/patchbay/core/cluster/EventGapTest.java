@@ -3,11 +3,14 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.RouterSession;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,33 @@ class EventGapTest {
         assertGaps(watcher, 5L);
         assertThat(dropped()).isEqualTo(5);
         assertThat(subscriber.received()).hasSize(2);
+    }
+
+    @Test
+    void reportsEventsForWhichTheRealmHasNoMemory() {
+        subscriber.subscribe(TOPIC);
+        nodes.settle();
+        RouterKit node = nodes.get(1);
+        RouterSession sender = node.realm().session(node.join().session());
+        var stalledLoop = new ManualLoop();
+        var stalled = new LoopState(stalledLoop);
+        stalled.limitBacklog(0);
+        while (!sender.handOffMemory().isFull()) {
+            long bytes = node.memory().handOffs().limit() / 100;
+            assertThat(stalled.tryEnqueue(sender, () -> bytes, 1, () -> {})).isTrue();
+        }
+
+        publisher.publish(TOPIC, Dict.of("retain", true), Payload.of("kept"));
+        publish(2);
+        stalledLoop.runUntilIdle();
+        node.advance(Duration.ofSeconds(1));
+
+        assertThat(subscriber.received()).isEmpty();
+        assertGaps(watcher, 3L);
+        assertThat(node.counters().eventsDropped.sum()).isEqualTo(3);
+        assertThat(node.realm().broker().retainedCount()).isOne();
+        publish(1);
+        assertThat(subscriber.received()).hasSize(1);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.netty.channel.epoll.Epoll;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.net.NettyConnection;
+import io.patchbay.net.NettyLoop;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.RecordingAcceptor;
@@ -22,7 +23,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tests back-pressure and timeouts with slow or unresponsive peers. */
 @Timeout(120)
@@ -142,6 +145,44 @@ class BackPressureTest {
         peer.awaitClosed();
 
         assertThat(received).hasSize(count).isSorted();
+    }
+
+    @Test
+    void leavesInputInTheSocketWhileItsRealmWaitsForTurns() throws Exception {
+        Uri realm = Uri.of("com.example.busy");
+        MemoryBudget input = NodeMemory.SHARED.realm(realm).input();
+        var buffered = new CopyOnWriteArrayList<Long>();
+        var isBusy = new AtomicBoolean(true);
+        router.onMessage(
+                (peer, message) -> {
+                    buffered.add(input.used());
+                    long start = System.nanoTime();
+                    while (System.nanoTime() - start < 1_000_000) {
+                        Thread.onSpinWait();
+                    }
+                });
+        var frames = new ByteArrayOutputStream();
+        for (int i = 0; i < 300; i++) {
+            frames.write(RawClient.frame(200, new byte[200]));
+        }
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            router.nextHandler()
+                    .onLoop(
+                            connection -> {
+                                connection.chargeTo(realm, 1);
+                                ((NettyLoop) connection.loop())
+                                        .incrementalTasks()
+                                        .add(realm, isBusy::get);
+                                return true;
+                            });
+
+            client.write(frames.toByteArray());
+            await().until(() -> buffered.size() == 300);
+        } finally {
+            isBusy.set(false);
+        }
+
+        assertThat(Collections.max(buffered)).isLessThan(frames.size() / 3);
     }
 
     @Test
