@@ -34,6 +34,7 @@ class InterNodeProtocolsTest {
                     Map.entry("membership and gossip", "swim"),
                     Map.entry("routing", "routes"),
                     Map.entry("queries of the routing table", "routes"),
+                    Map.entry("answers to presence queries", "presence"),
                     Map.entry("forwarded management calls", "management"),
                     Map.entry("traffic, trace, audit and health queries", "node-queries"),
                     Map.entry("replication", "replica"),

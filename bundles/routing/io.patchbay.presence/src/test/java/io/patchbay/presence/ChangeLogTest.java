@@ -2,11 +2,8 @@ package io.patchbay.presence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.spi.presence.PresenceContext;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,55 +12,18 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The core's {@code PresenceTest} covers the procedures and the cluster. */
 class ChangeLogTest {
     private final ManualLoop loop = ManualLoop.group(1).getFirst();
     private final List<ChangeLog> unused = new ArrayList<>();
-    private final ChangeLog log = new ChangeLog(new SingleNode(), unused::add);
+    private final ChangeLog log = new ChangeLog(new SingleNode(loop), unused::add);
     private final Map<Object, Object> expected = new HashMap<>();
-
-    private final class SingleNode implements PresenceContext {
-        @Override
-        public void execute(Runnable task) {
-            loop.execute(task);
-        }
-
-        @Override
-        public EventLoopExecutor.Timer schedule(Runnable task, Duration delay) {
-            return loop.schedule(task, delay);
-        }
-
-        @Override
-        public <T> void forEach(Iterator<T> items, Consumer<T> action) {
-            loop.execute(() -> items.forEachRemaining(action));
-        }
-
-        @Override
-        public boolean tryReserve(long bytes) {
-            return true;
-        }
-
-        @Override
-        public void release(long bytes) {}
-
-        @Override
-        public List<String> reachableNodes() {
-            return List.of();
-        }
-
-        @Override
-        public void query(String node, Uri topic, @Nullable String after, QueryHandler handler) {
-            throw new AssertionError("there is no other node");
-        }
-    }
 
     private final class Reader {
         final Map<Object, Object> members = new HashMap<>();

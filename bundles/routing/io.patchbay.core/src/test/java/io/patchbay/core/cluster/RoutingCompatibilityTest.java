@@ -74,6 +74,10 @@ class RoutingCompatibilityTest {
     RoutingCompatibilityTest() {
         client.subscribe(TOPIC);
         client.register(LOCAL_PROCEDURE);
+        // With a member, a position of the recording is answered at once, by a new list.
+        receiver.setPresenceRunning(true);
+        receiver.join().call("wamp.presence.enter", TOPIC);
+        receiver.settle();
     }
 
     @BeforeAll
@@ -114,6 +118,8 @@ class RoutingCompatibilityTest {
         remote.publish(TOPIC, "event");
         remote.publish(RETAINED, Dict.of("retain", true), Payload.of("retained"));
         remote.call("wamp.session.add_testament", "com.example.left", List.of(), Map.of());
+        sender.setPresenceRunning(true);
+        remote.call("wamp.presence.read", TOPIC);
         query(sender);
         query(receiver);
         TestClient caller = sender.join();
