@@ -2,6 +2,8 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.RouterKit;
@@ -17,6 +19,8 @@ import io.patchbay.wamp.WampError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -400,6 +404,57 @@ class PresenceTest {
         reader.disconnect();
         pass(35_000);
         assertThat(new long[] {usedMemory(0), usedMemory(1)}).isEqualTo(idle);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "null",
+                "[null, {\"a\": null}]",
+                "1e999",
+                "-0.0",
+                "123456789012345678901234567890",
+                "\"\\ud800\"",
+                "{\"\\udc00\": 1, \"\\udc01\": 2}",
+                "\"\\u0000AAEC\"",
+                "\"\\u0000 is no Base64\"",
+                "{\"\\u0000AAEC\": 1}"
+            })
+    void keepsAListReadableWhateverDataAMemberHas(String json) {
+        enter(1, "bob", "Bob");
+        String call = "[48, 1, {}, \"%s\", [\"%s\", {\"odd\": %s}]]".formatted(ENTER, ROOM, json);
+        TestClient odd = nodes.get(1).join(0, RouterKit.JSON);
+        odd.sendBytes(call.getBytes(UTF_8));
+        int members = odd.received(Message.Result.class).isEmpty() ? 1 : 2;
+
+        for (int node = 0; node < 2; node++) {
+            for (var serializer : List.of(RouterKit.JSON, RouterKit.MSGPACK)) {
+                TestClient reader = nodes.get(node).join(0, serializer);
+                reader.call(READ, ROOM);
+                var page =
+                        (Map<?, ?>) reader.next(Message.Result.class).payload().args().getFirst();
+                assertThat((List<?>) page.get("members")).hasSize(members);
+            }
+        }
+    }
+
+    @Test
+    void keepsADeletedRealmApartFromItsSuccessor() {
+        enter(1, "bob", "Bob");
+        var reader = new Reader(0);
+
+        nodes.get(1).realms("[]");
+        pass(500);
+        assertThat(reader.members).isEmpty();
+
+        nodes.get(1).realms(RouterKit.OPEN_REALM);
+        enter(1, "cat", "Cat");
+        pass(1500);
+        assertThat(reader.members).isEmpty();
+
+        nodes.get(0).realms("[]");
+        nodes.get(0).realms(RouterKit.OPEN_REALM);
+        assertThat(new Reader(0).members).containsOnlyKeys("cat");
     }
 
     @Test
