@@ -193,7 +193,7 @@ public final class Router {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void addPresence(PresenceService service) {
         // The loop stays acquired, because it lives as long as this router.
-        presence.set(new PresenceBinding(service, context, context.acquireLoop(localLoop)));
+        presence.set(new PresenceBinding(service, context.acquireLoop(localLoop)));
         realms.all().forEach(realm -> realm.meta().onPresenceServiceChanged());
     }
 

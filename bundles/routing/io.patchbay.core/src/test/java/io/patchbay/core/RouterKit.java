@@ -317,7 +317,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     /** Starts a new presence service on this node, or stops it. */
     public void setPresenceRunning(boolean isRunning) {
         LoopState last = state(loops.size() - 1);
-        presence = isRunning ? new PresenceBinding(new PresenceComponent(), this, last) : null;
+        presence = isRunning ? new PresenceBinding(new PresenceComponent(), last) : null;
         realms.all().forEach(realm -> realm.meta().onPresenceServiceChanged());
         settle();
     }

@@ -12,6 +12,7 @@ import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Publish;
@@ -345,5 +346,15 @@ final class PeerRealm implements RemoteDealer {
                     callback.accept(response);
                 };
         channel.loop().execute(() -> channel.query(realm, caller.id(), request, onAnswered));
+    }
+
+    @Override
+    public void longPoll(Call request, Consumer<@Nullable Message> callback) {
+        PeerChannel channel = peerNode.channel(0);
+        if (channel == null || !peerNode.isReady()) {
+            callback.accept(null);
+        } else {
+            channel.loop().execute(() -> channel.query(realm, Ids.random(), request, callback));
+        }
     }
 }

@@ -21,6 +21,9 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,6 +33,13 @@ import java.util.stream.Stream;
 
 /** Opens in-process sessions, on a shared event loop unless another is specified. Thread-safe. */
 public final class LocalRealmSessions implements LocalSessions, RawSessions {
+    private static final ConnectionInfo CONNECTION =
+            new ConnectionInfo(
+                    ConnectionInfo.LOCAL,
+                    ConnectionInfo.LOCAL,
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    true,
+                    List.of());
 
     private static final Map<String, Object> ROLES =
             Stream.of(ClientRole.values())
@@ -117,8 +127,7 @@ public final class LocalRealmSessions implements LocalSessions, RawSessions {
         if (found == null) {
             return Optional.empty();
         }
-        ClientInfo info =
-                ClientInfo.of(identity, ClientInfo.IN_PROCESS_CONNECTION, ClientFeatures.of(roles));
+        ClientInfo info = ClientInfo.of(identity, CONNECTION, ClientFeatures.of(roles));
         var session = new LocalRawSession(host, loop, found, info, client);
         session.member.join();
         return Optional.of(session);
@@ -130,8 +139,7 @@ public final class LocalRealmSessions implements LocalSessions, RawSessions {
     }
 
     private LocalSession open(Realm realm, Identity identity) {
-        ClientInfo info =
-                ClientInfo.of(identity, ClientInfo.IN_PROCESS_CONNECTION, ClientFeatures.LOCAL);
+        ClientInfo info = ClientInfo.of(identity, CONNECTION, ClientFeatures.LOCAL);
         var client = new LocalClient(host, loop, realm, info);
         loop.execute(client.member::join);
         return client;

@@ -1,7 +1,6 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.SessionContext;
 import io.patchbay.spi.presence.PresenceService;
 
 /**
@@ -9,5 +8,4 @@ import io.patchbay.spi.presence.PresenceService;
  *
  * @param loopState the event loop on which the service runs
  */
-public record PresenceBinding(
-        PresenceService service, SessionContext context, LoopState loopState) {}
+public record PresenceBinding(PresenceService service, LoopState loopState) {}

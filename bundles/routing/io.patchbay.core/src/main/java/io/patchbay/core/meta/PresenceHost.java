@@ -4,7 +4,6 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RemoteRealm;
-import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.presence.PresenceContext;
 import io.patchbay.spi.presence.RealmPresence;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
@@ -35,8 +34,8 @@ import java.util.function.Consumer;
 final class PresenceHost implements PresenceContext {
     static final String NOT_RUNNING = "the presence bundle is not running";
 
-    /** The size of what a query keeps reachable, apart from what the channel charges. */
-    private static final int QUERY_BYTES = 2048;
+    /** The size of what a query keeps reachable, apart from its arguments or result. */
+    private static final int QUERY_BYTES = 3072;
 
     private static final int MAX_DECODED_PAGE_BYTES = 4 << 20;
 
@@ -53,9 +52,6 @@ final class PresenceHost implements PresenceContext {
     /** Confined to the service's loop. They would keep its state reachable after it has stopped. */
     private final Map<Object, EventLoopExecutor.Timer> timers = new LinkedHashMap<>();
 
-    /** Sends the queries, which serve all readers and must not pause one of them. */
-    private final RouterSession querier;
-
     private volatile boolean isClosed;
 
     PresenceHost(Realm realm, PresenceBinding binding) {
@@ -63,8 +59,6 @@ final class PresenceHost implements PresenceContext {
         this.binding = binding;
         this.tasks = binding.loopState().incrementalTasks();
         this.memory = realm.policy().memory().openUnsheddable("the member lists of presence");
-        this.querier =
-                SurrogateSession.ofNode(realm.policy(), binding.context(), binding.loopState());
         this.presence = binding.service().open(this);
     }
 
@@ -193,22 +187,25 @@ final class PresenceHost implements PresenceContext {
             execute(handler::onAbsent);
             return;
         }
-        if (!tryReserve(QUERY_BYTES)) {
-            execute(handler::onFailure);
-            return;
-        }
         Payload arguments =
                 Payload.of(
                         List.of(topic.toString()),
                         after == null ? Map.of() : Map.of("after", after));
-        peer.query(
-                querier,
-                new Message.Call(1, Dict.EMPTY, PresenceAccess.READ_LOCAL, arguments),
-                response -> onResponse(response, handler));
+        var request = new Message.Call(1, Dict.EMPTY, PresenceAccess.READ_LOCAL, arguments);
+        long bytes = QUERY_BYTES + request.heapSize();
+        if (!tryReserve(bytes)) {
+            execute(handler::onFailure);
+            return;
+        }
+        peer.longPoll(
+                request,
+                response -> {
+                    release(bytes);
+                    onResponse(response, handler);
+                });
     }
 
     private void onResponse(@Nullable Message response, QueryHandler handler) {
-        release(QUERY_BYTES);
         if (response instanceof Message.Result result) {
             Payload page = result.payload();
             long bytes = QUERY_BYTES + page.heapSize();

@@ -1,14 +1,10 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.ClientInfo;
-import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionContext;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
 
@@ -39,14 +35,6 @@ public final class SurrogateSession implements SessionOutput {
         var output = new SurrogateSession(responseHandler);
         return new RouterSession(
                 client, other.policy(), other.context(), other.loopState(), output);
-    }
-
-    /** Creates a surrogate for the queries that this node sends on its own behalf. */
-    static RouterSession ofNode(RealmPolicy policy, SessionContext context, LoopState loopState) {
-        ClientInfo client =
-                ClientInfo.inProcess(Ids.random(), NODE_IDENTITY, ClientInfo.IN_PROCESS_CONNECTION);
-        var output = new SurrogateSession(response -> {});
-        return new RouterSession(client, policy, context, loopState, output);
     }
 
     @Override

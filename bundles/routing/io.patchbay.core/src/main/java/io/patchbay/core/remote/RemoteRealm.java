@@ -56,4 +56,10 @@ public interface RemoteRealm {
      *     respond in time; may run on any thread
      */
     void query(RouterSession caller, Call request, Consumer<@Nullable Message> callback);
+
+    /**
+     * Like {@link #query}, for a query of this node that the peer answers only when it has news.
+     * That is no sign of a slow peer, so it pauses no session. The sender must charge the query.
+     */
+    void longPoll(Call request, Consumer<@Nullable Message> callback);
 }

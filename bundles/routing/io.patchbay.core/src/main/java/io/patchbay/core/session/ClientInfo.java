@@ -5,10 +5,6 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.List;
-
 /**
  * The client of a new session.
  *
@@ -21,14 +17,6 @@ public record ClientInfo(
         ConnectionInfo connection,
         ClientFeatures features,
         Dict attributes) {
-    /** The connection of a session that has none. */
-    public static final ConnectionInfo IN_PROCESS_CONNECTION =
-            new ConnectionInfo(
-                    ConnectionInfo.LOCAL,
-                    ConnectionInfo.LOCAL,
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    true,
-                    List.of());
 
     /** Describes a client with a random session ID and no attributes. */
     public static ClientInfo of(

@@ -406,6 +406,26 @@ class PresenceTest {
         assertThat(new long[] {usedMemory(0), usedMemory(1)}).isEqualTo(idle);
     }
 
+    @Test
+    void resumesACallerOfTheMetaApiAtItsTimeoutWhileManyTopicsAreFollowed() {
+        for (TestClient reader : List.of(nodes.client(0), nodes.client(0))) {
+            for (int i = 0; i < 600; i++) {
+                reader.call(READ, ROOM + reader.session() + "." + i);
+                reader.next(Message.Result.class);
+            }
+        }
+        TestClient caller = nodes.client(0);
+        nodes.get(0).channels().forEach(InMemoryChannel::freeze);
+
+        caller.call("wamp.session.count");
+        pass(3500);
+
+        assertThat(caller.received()).hasSize(1);
+        boolean isReading = caller.connection().isReading();
+        nodes.get(0).channels().forEach(InMemoryChannel::unfreeze);
+        assertThat(isReading).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
