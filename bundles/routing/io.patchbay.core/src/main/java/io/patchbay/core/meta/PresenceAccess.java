@@ -73,6 +73,7 @@ final class PresenceAccess {
         final Map<Uri, Entry> entries = new ConcurrentSkipListMap<>();
 
         final Map<Long, CompletableFuture<Dict>> reads = new TreeMap<>();
+        final RecentTopics readTopics;
 
         /** The last call to enter each topic, while it waits for a dynamic authorizer. */
         final Map<Uri, MetaCall> authorizing = new TreeMap<>();
@@ -81,6 +82,7 @@ final class PresenceAccess {
 
         SessionState(RouterSession session) {
             this.session = session;
+            this.readTopics = new RecentTopics(session);
         }
 
         /** Passes on the current state instead of a change, so that the order does not matter. */
@@ -276,7 +278,8 @@ final class PresenceAccess {
     private void read(MetaCall call, Uri topic, @Nullable String after) {
         PresenceHost current = requireHost(WampError.UNAVAILABLE);
         RouterSession caller = call.caller();
-        Map<Long, CompletableFuture<Dict>> reads = stateOf(caller).reads;
+        SessionState state = stateOf(caller);
+        Map<Long, CompletableFuture<Dict>> reads = state.reads;
         long request = call.validator().id();
         if (reads.size() >= caller.limits().maxPendingCalls()) {
             throw new MetaCallException(
@@ -289,6 +292,7 @@ final class PresenceAccess {
                     WampError.INVALID_ARGUMENT,
                     "request id " + request + " is in use by a pending call");
         }
+        state.readTopics.add(topic);
         CompletableFuture<Dict> page =
                 await(
                         call,

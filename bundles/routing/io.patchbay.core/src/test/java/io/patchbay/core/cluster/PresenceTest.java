@@ -8,6 +8,7 @@ import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.core.RouterKit;
 import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
@@ -404,6 +405,30 @@ class PresenceTest {
         reader.disconnect();
         pass(35_000);
         assertThat(new long[] {usedMemory(0), usedMemory(1)}).isEqualTo(idle);
+    }
+
+    @Test
+    void keepsOneSessionFromTakingTheMemoryOfAllLists() {
+        enter(1, "bob", "Bob");
+        MemoryBudget realm = nodes.get(0).realm().policy().memory();
+        MemoryAccount filler = realm.openUnsheddable("the test");
+        filler.reserve(Math.max(0, realm.available(MemoryBudget.Use.STATE) - (24 << 20)));
+        TestClient scanner = nodes.client(0);
+        int topics = 0;
+        do {
+            scanner.call(READ, ROOM + ++topics);
+        } while (scanner.next(Message.class) instanceof Message.Result);
+
+        assertThat(new Reader(0).members).containsOnlyKeys("bob");
+        assertThat(error(scanner, READ, ROOM + topics)).isEqualTo(WampError.UNAVAILABLE);
+
+        pass(20_000);
+        scanner.call(READ, ROOM + 1);
+        scanner.next(Message.Result.class);
+        pass(11_000);
+        scanner.call(READ, ROOM + topics);
+        scanner.next(Message.Result.class);
+        filler.close();
     }
 
     @Test
