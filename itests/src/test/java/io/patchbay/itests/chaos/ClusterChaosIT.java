@@ -32,9 +32,9 @@ import java.util.stream.IntStream;
 /**
  * Verifies that resets, short cuts and clock steps lose no event. Under more severe faults, no
  * client receives duplicated or reordered messages, every call gets exactly one response, revoked
- * access does not return, and the cluster converges afterwards. The {@link HistoryChecker} verifies
- * the logins, refreshes, revocations and events of all phases. The Maven profile {@code chaos} runs
- * five nodes for ten minutes.
+ * access does not return, and the cluster converges afterwards, including presence. The {@link
+ * HistoryChecker} verifies the logins, refreshes, revocations and events of all phases. The Maven
+ * profile {@code chaos} runs five nodes for ten minutes.
  */
 @Tag("extended")
 @ResourceLock(VirtualHosts.RESOURCE)
@@ -68,6 +68,7 @@ class ClusterChaosIT {
                                 hosts, NODES, folder, INITIAL_BUILD, new Random(SEED), history);
                 Workers workers = new Workers();
                 GrantWorkload grants = new GrantWorkload(cluster.startAll().addresses());
+                PresenceWorkload presence = new PresenceWorkload(cluster.addresses());
                 RevocationWorkload revocations =
                         new RevocationWorkload(cluster.addresses(), violations)) {
             List<String> procedures =
@@ -83,6 +84,7 @@ class ClusterChaosIT {
             var retained = new RetainedWorkload(cluster.addresses(), history);
             credentials.start(workers);
             retained.start(workers);
+            presence.start(workers);
             for (int i = 0; i < NODES; i++) {
                 subscribers.add(new NumberedEventWorkload(cluster.addresses(), i, history));
                 subscribers.getLast().start(workers);
@@ -116,6 +118,8 @@ class ClusterChaosIT {
                                                     cluster.findInconsistency(
                                                             workloads, grants, revocations))
                                             .isEmpty());
+            await().atMost(RECOVERY_TIMEOUT)
+                    .untilAsserted(() -> assertThat(presence.findInconsistency()).isEmpty());
             System.out.printf(
                     "Converged after %d ms; %d grants and %d revocations verified%n",
                     Duration.ofNanos(System.nanoTime() - healedAt).toMillis(),
