@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Tests what applications do with their libraries beyond single requests. */
@@ -130,6 +131,60 @@ class ApplicationPatternsIT {
             assertThat(json.event().payload()).isEqualTo(Payload.of(null, 1));
             assertThat(msgpack.event().payload()).isEqualTo(Payload.of("NaN", 1));
         }
+    }
+
+    @Test
+    void pythonFollowsPresence() {
+        try (Client reader = join(Library.AUTOBAHN_PYTHON);
+                Client member = join(Library.AUTOBAHN_PYTHON)) {
+            Payload room = Payload.of(uri);
+            member.call("wamp.presence.enter", Payload.of(uri, Map.of("name", "Ann")));
+
+            Map<?, ?> list = page(reader.call("wamp.presence.read", room));
+            assertThat((List<?>) list.get("members")).hasSize(1);
+            var ann = (Map<?, ?>) ((List<?>) list.get("members")).getFirst();
+            assertThat(ann.get("data")).isEqualTo(Map.of("name", "Ann"));
+
+            Client.Call next =
+                    reader.startCall(
+                            "wamp.presence.read", room.with("after", list.get("position")));
+            reader.call("wamp.presence.enter", room);
+            Map<?, ?> entered = page(next.result());
+            assertThat((List<?>) entered.get("members")).hasSize(1);
+
+            member.call("wamp.presence.leave", room);
+            Payload later = room.with("after", entered.get("position"));
+            assertThat(page(reader.call("wamp.presence.read", later)).get("left"))
+                    .isEqualTo(List.of(ann.get("authid")));
+        }
+    }
+
+    @Test
+    void pythonStartsWithTheLatestEvents() {
+        try (Client client =
+                fixture.join(variant(Library.AUTOBAHN_PYTHON, "json"), RunningRouter.CHAT_REALM)) {
+            Payload room = Payload.of("chat.room");
+            for (String text : List.of("one", "two", "three")) {
+                client.publishIncludingSelf("chat.room", Payload.of(text));
+            }
+
+            Map<?, ?> latest = page(client.call("wamp.history.read", room.with("last", 2)));
+            assertThat(arguments(latest)).containsExactly(List.of("two"), List.of("three"));
+
+            client.publishIncludingSelf("chat.room", Payload.of("four"));
+            Payload later = room.with("after", latest.get("position"));
+            assertThat(arguments(page(client.call("wamp.history.read", later))))
+                    .containsExactly(List.of("four"));
+        }
+    }
+
+    private static Map<?, ?> page(Payload result) {
+        return (Map<?, ?>) result.args().getFirst();
+    }
+
+    private static List<Object> arguments(Map<?, ?> page) {
+        return ((List<?>) page.get("events"))
+                .stream().<Object>map(event -> ((Map<?, ?>) event).get("args")).toList();
     }
 
     @Test

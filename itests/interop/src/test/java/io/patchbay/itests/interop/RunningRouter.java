@@ -15,10 +15,13 @@ import java.util.stream.Stream;
 
 /**
  * A {@link TestRouter} for the build under test, with all transports (including TLS) on ephemeral
- * ports. It has the realms {@code realm1}, {@link #RESTRICTED_REALM} and those of {@code
- * docs/examples/history} and of the test resource {@code security_config.json}.
+ * ports. It has the realms {@code realm1}, {@link #RESTRICTED_REALM}, {@link #CHAT_REALM} and those
+ * of {@code docs/examples/history} and of the test resource {@code security_config.json}.
  */
 final class RunningRouter extends TestRouter {
+    /** Records the events of {@code chat.room}. */
+    static final String CHAT_REALM = "chat";
+
     /** A realm that only allows subscribing and calling under {@code com.example.}. */
     static final String RESTRICTED_REALM = "guarded";
 
@@ -121,9 +124,24 @@ final class RunningRouter extends TestRouter {
                       "match": "prefix"
                     }
                   ]
+                }, {
+                  "uri": "%s",
+                  "authmethods": ["anonymous"],
+                  "sources": [
+                    { "usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "127.0.0.0/8" }
+                  ],
+                  "grants": [
+                    {
+                      "roles": ["anonymous"],
+                      "permissions": ["wamp.publish", "wamp.subscribe", "wamp.call"],
+                      "uri": "",
+                      "match": "prefix"
+                    }
+                  ],
+                  "history": [{ "uri": "chat.room" }]
                 },
                 """
-                        .formatted(RESTRICTED_REALM)
+                        .formatted(RESTRICTED_REALM, CHAT_REALM)
                 + Files.readString(OrderReader.EXAMPLES.resolve("realm.json"))
                 + ","
                 + Files.readString(Path.of("src/test/resources/security_config.json"))
