@@ -5,6 +5,7 @@ import { CONNECTION_LOST, hasUri, isTemporary, NoCalleeError, NOT_CONNECTED, Res
 import type {
   CallOptions, ClientOptions, HistoryOptions, PublishOptions, RegisterOptions, Status, SubscribeOptions,
 } from './options.js';
+import { PresenceEntry, readMembers, type PresenceMember } from './presence.js';
 import { Scope } from './scope.js';
 import { getToken, Session } from './session.js';
 import { userUri, type UserUri } from './uri.js';
@@ -43,6 +44,7 @@ export class Client<C extends Contracts = NoContracts> {
   readonly #scope: Scope;
   /** Restore subscriptions and registrations, and wake waiting requests. */
   readonly #sessionListeners = new Set<(session: Session) => void>();
+  readonly #presenceEntries = new Map<string, PresenceEntry>();
   /** The latest session, which may have ended. */
   #session?: Session;
 
@@ -150,14 +152,34 @@ export class Client<C extends Contracts = NoContracts> {
     const scope = new Scope(this.#scope, options.signal);
     const read = async (kwargs: object) =>
       (await this.#call(scope, 'wamp.history.read', [topic], kwargs, { timeout: 0 })).args[0];
-    const events = readHistory<EventOf<C, Uri, M> & { timestamp: string }>(scope, read, options, this.#report);
-    // A generator's own return() would wait for the next event.
-    const finish = events.return.bind(events);
-    events.return = () => {
-      scope.end();
-      return finish();
-    };
-    return events;
+    return endOnReturn(scope, readHistory<EventOf<C, Uri, M> & { timestamp: string }>(scope, read, options, this.#report));
+  }
+
+  /**
+   * Makes this client's user a member of a topic, in this and all later sessions, or replaces its data. It waits for a
+   * connection, and retries temporary errors. If the router refuses the data, the previous data stays in force.
+   *
+   * Calls of `enter` and `leave` for one topic take effect in order. One that was not sent yet is replaced by the next,
+   * and shares its result.
+   */
+  async enter(topic: string, data: object = {}): Promise<void> {
+    return this.#setPresence(topic, JSON.stringify(data));
+  }
+
+  /** Undoes `enter`. The user stays a member while another of its clients has entered. */
+  leave(topic: string): Promise<void> {
+    return this.#setPresence(topic);
+  }
+
+  /**
+   * Reads the members of a topic, across sessions: the whole list at first, and again after changes. Reading begins
+   * with the iteration, and ends with it, with the `signal` or when the client closes.
+   */
+  members(topic: string, options: { signal?: AbortSignal } = {}): AsyncGenerator<PresenceMember[], void> {
+    const scope = new Scope(this.#scope, options.signal);
+    const read = async (kwargs: object) =>
+      (await this.#call(scope, 'wamp.presence.read', [topic], kwargs, { timeout: 0 })).args[0];
+    return endOnReturn(scope, readMembers(scope, read, this.#report));
   }
 
   /** Ends the session for good and fails pending requests. The user stays logged in. */
@@ -274,6 +296,16 @@ export class Client<C extends Contracts = NoContracts> {
     }));
   }
 
+  #setPresence(topic: string, json?: string): Promise<void> {
+    const existing = this.#presenceEntries.get(topic);
+    if (existing) return existing.set(json);
+    const entry = new PresenceEntry(this.#scope, topic);
+    this.#presenceEntries.set(topic, entry);
+    entry.onEnd(() => this.#presenceEntries.delete(topic));
+    void entry.run(() => this.#awaitSession(entry, 0), this.#report);
+    return entry.set(json);
+  }
+
   #setStatus(status: Status): void {
     const { onStatus } = this.#options;
     if (onStatus) this.#notify(() => onStatus(status));
@@ -288,6 +320,16 @@ export class Client<C extends Contracts = NoContracts> {
   readonly #report = (error: unknown): void => {
     queueMicrotask(() => (this.#options.onError ?? console.error)(error));
   };
+}
+
+/** Makes the `return` of a generator end its scope. On its own, it would wait for the next value. */
+function endOnReturn<T>(scope: Scope, generator: AsyncGenerator<T, void>): AsyncGenerator<T, void> {
+  const finish = generator.return.bind(generator);
+  generator.return = () => {
+    scope.end();
+    return finish();
+  };
+  return generator;
 }
 
 /** Runs a procedure, and returns the result or error for its caller. Throws what the caller must not or cannot get. */

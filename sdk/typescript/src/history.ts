@@ -1,5 +1,6 @@
-import { hasUri, isTemporary, type WampError } from './messages.js';
+import { hasUri, type WampError } from './messages.js';
 import type { HistoryOptions } from './options.js';
+import { retry } from './retry.js';
 import type { Scope } from './scope.js';
 
 type Page<Event> = { events: Event[]; position: string; earlier?: string };
@@ -11,25 +12,12 @@ export async function* readHistory<Event>(
   { match, after, start, last, onGap }: HistoryOptions,
   onError: (error: unknown) => void,
 ): AsyncGenerator<Event & { position?: string }, void> {
-  async function retry<T>(action: () => T | Promise<T>): Promise<T> {
-    for (let failures = 0; !scope.reason; failures++) {
-      try {
-        return await scope.wait(action());
-      } catch (error) {
-        if (scope.reason || !isTemporary(error)) throw error;
-        if (failures > 0) onError(error); // one failure is part of every reconnect
-        await scope.backOff(failures);
-      }
-    }
-    throw scope.reason;
-  }
-
   try {
     while (!scope.reason) {
       let page: Page<Event>;
       let needsState = !after;
       try {
-        page = await retry(() => read(after ? { match, after } : { match, start, last }));
+        page = await retry(scope, () => read(after ? { match, after } : { match, start, last }), onError);
       } catch (error) {
         if (onGap === 'fail' || !hasUri(error, 'wamp.error.history_gap')) throw error;
         const { oldest, position } = (error as WampError).kwargs;
@@ -37,7 +25,7 @@ export async function* readHistory<Event>(
         needsState = true;
       }
       // The position is older than the state, so that no change falls between them.
-      if (needsState && typeof onGap === 'object') await retry(() => onGap.reload());
+      if (needsState && typeof onGap === 'object') await retry(scope, () => onGap.reload(), onError);
       for (const event of page.events) {
         if (scope.reason) return;
         // Only pages have positions, and that of this page would skip its remaining events.

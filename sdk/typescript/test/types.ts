@@ -49,6 +49,13 @@ client.publish('user.ann.saved', [], { id: 1 });
 // @ts-expect-error: no choice for a gap
 client.history('log.a', {});
 
+client.enter('room', { name: 'Ann' });
+for await (const [{ authid, data }] of client.members('room')) {
+  authid satisfies string;
+  // @ts-expect-error: another user has chosen it
+  data.name satisfies string;
+}
+
 const untyped = await connect({ url: '', realm: '' });
 (await untyped.call('any', [1], { a: 1 })).anything;
 untyped.subscribe('any.', ({ kwargs }) => kwargs.a.b, { match: 'prefix' });
