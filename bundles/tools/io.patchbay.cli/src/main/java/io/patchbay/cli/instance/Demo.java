@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The {@code demo} command: a temporary router with the services, traffic, REST API and webhook of
- * a small shop.
+ * a small shop, and a chat page.
  */
 public final class Demo {
     private static final Option DURATION =
@@ -59,7 +61,7 @@ public final class Demo {
     public static Command command() {
         return Command.of(
                         "demo",
-                        "Run a temporary router with sample services, traffic, a REST API and a bridge.")
+                        "Run a temporary router with sample services, traffic, a REST API, a bridge and a chat.")
                 .details(
                         "It listens on free loopback ports, and its files are deleted when it stops.")
                 .options(DURATION)
@@ -82,6 +84,7 @@ public final class Demo {
                     "bridges.json",
                     TemporaryInstance.resource("bridges.json")
                             .replace("PORT", Integer.toString(webhook.getAddress().getPort())));
+            serveChat(demo);
             demo.start(Map.of("PATCHBAY_ADMIN_PASSWORD", password));
             URI url = URI.create(demo.instance().url(Connection.URL, "websocket"));
             try (WampSession shop = join(url);
@@ -108,6 +111,14 @@ public final class Demo {
         } finally {
             webhook.stop(0);
         }
+    }
+
+    private static void serveChat(TemporaryInstance demo) throws IOException {
+        Path directory = Files.createDirectory(demo.environment().base().resolve("web"));
+        for (String file : List.of("index.html", "page.js", "wamp.js")) {
+            Files.writeString(directory.resolve(file), TemporaryInstance.resource("chat/" + file));
+        }
+        demo.write("io.patchbay.staticfiles-chat.cfg", "directory = web\npath = /chat\n");
     }
 
     private static WampSession join(URI url) throws IOException, InterruptedException {
@@ -183,6 +194,8 @@ public final class Demo {
 
             Log in to the console as admin with the password %s
 
+            Open the chat in two browser tabs: http://%s/chat/
+
             In another terminal, try:
 
               export PATCHBAY_BASE='%s' PATCHBAY_CONTEXT=local
@@ -196,6 +209,10 @@ public final class Demo {
 
             Press Ctrl-C to stop the demo and delete its files.
             """
-                        .formatted(password, demo.environment().base(), websocket.getAuthority()));
+                        .formatted(
+                                password,
+                                websocket.getAuthority(),
+                                demo.environment().base(),
+                                websocket.getAuthority()));
     }
 }
