@@ -44,6 +44,7 @@ nav:
           - Quotas: guides/quotas.md
       - Applications:
           - Building an application: guides/applications.md
+          - Rooms: guides/rooms.md
           - Contracts: guides/contracts.md
           - Model Context Protocol: guides/mcp.md
           - Resuming after a disconnect: guides/resuming.md
