@@ -43,17 +43,6 @@ class ApplicationGuideIT {
             Pattern.compile("http-public listens on \\S*:(\\d+)");
     private static final Pattern CLUSTER_PORT = Pattern.compile("cluster listens on \\S*:(\\d+)");
 
-    /** Does what {@code npm install} does, with the locked modules of this project. */
-    private static final String OFFLINE_INSTALL =
-            """
-            npm() {
-                mkdir -p node_modules/@patchbay && ln -s '%s'/{*,.bin} node_modules &&
-                    ln -s ../../patchbay-client node_modules/@patchbay/client &&
-                    command npm --prefix patchbay-client run prepare
-            }
-            """
-                    .formatted(Path.of("node_modules").toAbsolutePath());
-
     /** Counts what a tab sends, and loses every other token response. A navigation removes it. */
     private static final String PROBE =
             """
@@ -123,7 +112,7 @@ class ApplicationGuideIT {
     void usersSeeOnlyTheirOwnChangesAcrossTabsRenewalsAndReconnects() throws Exception {
         Runtimes.node();
         try (Browser browser = Browser.start(folder);
-                PageShell shell = startShell(OFFLINE_INSTALL)) {
+                PageShell shell = startShell(PageShell.INSTALL_CLIENT_OFFLINE)) {
             startApplication(shell);
 
             assertThat(PAGE).content().contains("<" + APP_URL + ">");
@@ -316,16 +305,8 @@ class ApplicationGuideIT {
         }
         Files.writeString(
                 example.resolve("etc/io.patchbay.auth.oauth2.cfg"), "oauth2.access.lifetime = 10s");
-        var builder = new ProcessBuilder().directory(HOME.toFile());
-        Map<String, String> variables = builder.environment();
-        for (String listener : List.of("PUBLIC", "ADMIN", "RAWSOCKET", "CLUSTER")) {
-            variables.put("PATCHBAY_" + listener + "_HOST", "127.0.0.1");
-            variables.put("PATCHBAY_" + listener + "_PORT", "0");
-        }
-        variables.put("PATCHBAY_NODE_NAME", base().getFileName().toString());
-        variables.put("PATCHBAY_CONTEXT", "local");
-        variables.put("PATCHBAY_START_TIMEOUT_S", "180");
-        variables.put("JAVA_HOME", System.getProperty("java.home"));
+        ProcessBuilder builder = PageShell.inDistribution();
+        builder.environment().put("PATCHBAY_NODE_NAME", base().getFileName().toString());
         String page =
                 withProxyPorts(Files.readString(PAGE))
                         .replace("~/bookmarks", "'" + base() + "'")

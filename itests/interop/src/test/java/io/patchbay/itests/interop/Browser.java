@@ -17,6 +17,7 @@ import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,7 @@ final class Browser implements AutoCloseable {
             new ConcurrentHashMap<>();
     private final WebSocket devTools;
     private final List<String> tabs = new ArrayList<>();
+    private final Map<String, String> sessions = new HashMap<>();
     private String page;
 
     private Browser(Process process) throws IOException {
@@ -57,10 +59,21 @@ final class Browser implements AutoCloseable {
                         .join();
         // A virtual thread would block its carrier while it reads from a pipe.
         Thread.ofPlatform().daemon().name("browser").start(() -> lines.lines().forEach(line -> {}));
+        openTab();
+    }
+
+    /** Opens and selects an empty tab, and returns its index. */
+    int openTab() {
         ObjectNode created = JSON.createObjectNode().put("url", "about:blank");
-        String target = send("Target.createTarget", created, "").path("targetId").asText();
-        tabs.add(target);
-        this.page = attach(target);
+        tabs.add(send("Target.createTarget", created, "").path("targetId").asText());
+        selectTab(tabs.size() - 1);
+        return tabs.size() - 1;
+    }
+
+    /** Closes the tab that was opened last, and selects the first one. */
+    void closeLastTab() {
+        send("Target.closeTarget", JSON.createObjectNode().put("targetId", tabs.removeLast()), "");
+        selectTab(0);
     }
 
     private String attach(String target) {
@@ -135,7 +148,7 @@ final class Browser implements AutoCloseable {
 
     /** Selects a tab by the order of opening, without bringing it to the front. */
     void selectTab(int index) {
-        page = attach(tabs.get(index));
+        page = sessions.computeIfAbsent(tabs.get(index), this::attach);
     }
 
     /** Runs an action with each tab selected in turn. The last one stays selected. */

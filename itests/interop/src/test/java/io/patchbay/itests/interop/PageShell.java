@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
@@ -30,6 +31,17 @@ final class PageShell implements AutoCloseable {
     /** A setup in which {@code npm install} links the locked modules of this project. */
     static final String LINK_NODE_MODULES =
             "npm() { [ \"$*\" = install ] && ln -s '%s' node_modules; }\n"
+                    .formatted(Path.of("node_modules").toAbsolutePath());
+
+    /** Like {@link #LINK_NODE_MODULES}, and also compiles the workspace {@code patchbay-client}. */
+    static final String INSTALL_CLIENT_OFFLINE =
+            """
+            npm() {
+                mkdir -p node_modules/@patchbay && ln -s '%s'/{*,.bin} node_modules &&
+                    ln -s ../../patchbay-client node_modules/@patchbay/client &&
+                    command npm --prefix patchbay-client run prepare
+            }
+            """
                     .formatted(Path.of("node_modules").toAbsolutePath());
 
     private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```", Pattern.DOTALL);
@@ -143,6 +155,21 @@ final class PageShell implements AutoCloseable {
 
     private static String normalize(String text) {
         return text.replaceAll("[ \t]+", " ").replaceAll("\\d+\\.\\d+", "0.0");
+    }
+
+    /** Returns an environment in the built distribution whose routers listen on free ports. */
+    static ProcessBuilder inDistribution() {
+        var builder = new ProcessBuilder();
+        builder.directory(Path.of(System.getProperty("patchbay.distribution")).toFile());
+        Map<String, String> variables = builder.environment();
+        for (String listener : List.of("PUBLIC", "ADMIN", "RAWSOCKET", "CLUSTER")) {
+            variables.put("PATCHBAY_" + listener + "_HOST", "127.0.0.1");
+            variables.put("PATCHBAY_" + listener + "_PORT", "0");
+        }
+        variables.put("PATCHBAY_CONTEXT", "local");
+        variables.put("PATCHBAY_START_TIMEOUT_S", "180");
+        variables.put("JAVA_HOME", System.getProperty("java.home"));
+        return builder;
     }
 
     /** Returns an Awaitility factory whose timeout is long enough for a busy machine. */
