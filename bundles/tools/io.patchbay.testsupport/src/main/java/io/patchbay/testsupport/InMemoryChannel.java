@@ -79,6 +79,11 @@ public final class InMemoryChannel implements ClusterChannel {
         return end;
     }
 
+    /** Returns the handler of this end, or null before it has been created. */
+    public @Nullable ConnectionHandler handler() {
+        return handler;
+    }
+
     private void begin(Function<? super InMemoryChannel, ConnectionHandler> handlerFactory) {
         if (!closed) {
             handler = handlerFactory.apply(this);

@@ -101,6 +101,10 @@ final class ChannelFlowControl {
                 == null;
     }
 
+    List<RemoteFlowControl> pausedRemoteSenders() {
+        return List.copyOf(remotePauses.keySet());
+    }
+
     /** Pauses or resumes reading from the peer. Pauses are reference-counted. */
     void setReading(boolean enabled) {
         pauseCount += enabled ? -1 : 1;

@@ -232,6 +232,7 @@ final class PeerChannel implements ResumableChannelHandler {
     @Override
     public void resumed() {
         isSuspended = false;
+        flow.pausedRemoteSenders().forEach(RemoteFlowControl::repeatPause);
         advertiser.acknowledgements.onResumed();
         peerNode.onChannelResumed();
     }

@@ -47,6 +47,15 @@ record RemoteFlowControl(PeerChannel channel, Realm localRealm, long session)
                         });
     }
 
+    /**
+     * Restores the pause after a suspension, in which the peer may have lifted it. If it has not,
+     * the RESUME keeps it from counting two.
+     */
+    void repeatPause() {
+        channel.writer.sendControl(FrameType.RESUME, localRealm, session);
+        channel.writer.sendControl(FrameType.PAUSE, localRealm, session);
+    }
+
     @Override
     public void resume() {
         if (channel.flow.removeRemotePause(this)) {

@@ -76,7 +76,6 @@ public final class FanOutQueue {
     /** Includes the events that are on their way to this event loop. */
     private final AtomicLong submittedBytes = new AtomicLong();
 
-    private long queuedBytes;
     private int queuedEntries;
 
     /** The number of entries ever added, which no sequence number of a receiver exceeds. */
@@ -135,10 +134,10 @@ public final class FanOutQueue {
         events.entries.add(entry);
         addedEntries++;
         queuedEntries++;
-        queuedBytes += entry.bytes;
+        events.bytes += entry.bytes;
         // Some publishers cannot be paused, and many can each add an event before they are. Their
         // further events wait as hand-offs, which are charged to the realm.
-        if (queuedBytes > maxBytes()) {
+        if (events.bytes > maxBytes()) {
             loopState.orderedTasks().hold(realm);
         }
     }
@@ -167,6 +166,7 @@ public final class FanOutQueue {
         private final Uri realm;
         private final List<Entry> entries = new ArrayList<>();
         private long firstSequence;
+        private long bytes;
 
         /** Visits the receivers of the first entry. */
         private @Nullable Iterator<Receiver> sweep;
@@ -219,7 +219,7 @@ public final class FanOutQueue {
             Entry first = entries.removeFirst();
             firstSequence++;
             queuedEntries--;
-            queuedBytes -= first.bytes;
+            bytes -= first.bytes;
             release(first);
         }
 

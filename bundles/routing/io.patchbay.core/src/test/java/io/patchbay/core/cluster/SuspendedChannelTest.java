@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Tests routing while a node is unreachable and its channels wait to resume. */
 class SuspendedChannelTest {
@@ -60,6 +61,28 @@ class SuspendedChannelTest {
 
         assertThat(firstArguments(far)).containsExactly("first", "second");
         assertThat(nodes.get(0).counters().nodeEventsDropped.sum()).isZero();
+    }
+
+    @Test
+    void keepsARemotePublisherPausedUntilItsLastPauseEnds() {
+        var channel = (PeerChannel) nodes.get(0).channels().getLast().other().handler();
+        var publisher =
+                new RemoteFlowControl(
+                        Objects.requireNonNull(channel), nodes.get(1).realm(), near.session());
+        publisher.pause();
+        publisher.pause();
+        nodes.settle();
+        assertThat(near.connection().isReading()).isFalse();
+
+        setSuspended(true);
+        setSuspended(false);
+        publisher.resumeLater();
+        nodes.settle();
+        assertThat(near.connection().isReading()).isFalse();
+
+        publisher.resumeLater();
+        nodes.settle();
+        assertThat(near.connection().isReading()).isTrue();
     }
 
     @Test
