@@ -52,4 +52,7 @@ async def chat(loop, session):
 
 component = Component(main=chat, transports=[{'url': url, 'max_retries': -1, 'max_retry_delay': 3}], realm='realm1')
 loop = asyncio.get_event_loop()
-loop.run_until_complete(component.start(loop))
+try:
+    loop.run_until_complete(component.start(loop))
+except KeyboardInterrupt:
+    pass

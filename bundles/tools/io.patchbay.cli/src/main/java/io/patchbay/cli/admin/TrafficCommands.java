@@ -10,6 +10,7 @@ import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.JsonValues;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -217,6 +218,7 @@ public final class TrafficCommands {
         return invocation
                         .find(REALM)
                         .or(() -> connection.find(Connection.ADMIN_REALM))
+                        .map(RealmDirectory::resolveAlias)
                         .map(realm -> "/realms/" + PercentEncoding.encode(realm))
                         .orElse("")
                 + "/traffic";
