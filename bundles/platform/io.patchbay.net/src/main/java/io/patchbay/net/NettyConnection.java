@@ -546,7 +546,7 @@ public abstract class NettyConnection implements SharingConnection {
     private void awaitTurn() {
         pausedForTurn = true;
         updateReading();
-        loop.incrementalTasks().add(realm, this::takeTurn);
+        loop.incrementalTasks().awaitTurn(realm, this::takeTurn);
     }
 
     /** Delivers the buffered input within the task, so that its time counts for the realm. */

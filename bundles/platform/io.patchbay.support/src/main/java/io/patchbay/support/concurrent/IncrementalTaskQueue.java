@@ -87,6 +87,11 @@ public final class IncrementalTaskQueue {
 
     /** The tasks of one realm. */
     private static final class RealmTasks {
+        final Queue<BooleanSupplier> turns = new ArrayDeque<>();
+
+        /** How much more time the turns have used than the steps, while both wait. */
+        long turnLeadNanos;
+
         final Uri realm;
         final Queue<BooleanSupplier> steps = new ArrayDeque<>();
 
@@ -115,7 +120,7 @@ public final class IncrementalTaskQueue {
             return byRealm.isEmpty();
         }
 
-        void add(Uri realm, BooleanSupplier step) {
+        RealmTasks of(Uri realm) {
             RealmTasks tasks = byRealm.get(realm);
             if (tasks == null) {
                 tasks = new RealmTasks(realm);
@@ -123,7 +128,7 @@ public final class IncrementalTaskQueue {
                 byRealm.put(realm, tasks);
                 enqueue(tasks);
             }
-            tasks.steps.add(step);
+            return tasks;
         }
 
         private void enqueue(RealmTasks tasks) {
@@ -134,18 +139,23 @@ public final class IncrementalTaskQueue {
         void runStep() {
             RealmTasks tasks = waiting.remove();
             lastServedUsedNanos = tasks.usedNanos;
-            BooleanSupplier step = tasks.steps.remove();
+            boolean isContended = !tasks.turns.isEmpty() && !tasks.steps.isEmpty();
+            boolean isTurn = isContended ? tasks.turnLeadNanos <= 0 : tasks.steps.isEmpty();
+            Queue<BooleanSupplier> queue = isTurn ? tasks.turns : tasks.steps;
+            BooleanSupplier step = queue.remove();
             long start = loop.nanoTime();
             begin(tasks.realm, start, TIME_SLICE_NANOS);
             try {
                 if (step.getAsBoolean()) {
-                    tasks.steps.add(step);
+                    queue.add(step);
                 }
             } finally {
                 current = null;
                 long nanos = loop.nanoTime() - start;
                 tasks.usedNanos += nanos;
-                if (tasks.steps.isEmpty()) {
+                tasks.turnLeadNanos =
+                        isContended ? tasks.turnLeadNanos + (isTurn ? nanos : -nanos) : 0;
+                if (tasks.steps.isEmpty() && tasks.turns.isEmpty()) {
                     byRealm.remove(tasks.realm);
                 } else {
                     enqueue(tasks);
@@ -300,13 +310,22 @@ public final class IncrementalTaskQueue {
      * @param step performs one short step and returns whether more remain
      */
     public void add(Uri realm, BooleanSupplier step) {
-        others.add(realm, step);
+        others.of(realm).steps.add(step);
+        start();
+    }
+
+    /**
+     * Like {@link #add}, for input or messages that wait for a turn. These get half of their
+     * realm's time, so that its clients are still served while it has thousands of long tasks.
+     */
+    public void awaitTurn(Uri realm, BooleanSupplier turn) {
+        others.of(realm).turns.add(turn);
         start();
     }
 
     /** Like {@link #add}, for a task that takes access away from sessions. */
     public void addRevocation(Uri realm, BooleanSupplier step) {
-        revocations.add(realm, step);
+        revocations.of(realm).steps.add(step);
         start();
     }
 

@@ -153,6 +153,19 @@ class IncrementalTaskQueueTest {
         assertThat(slow.mayRunNow(REALM)).isTrue();
     }
 
+    @Test
+    void sharesTheTimeOfARealmBetweenItsTurnsAndAllItsLongTasks() {
+        var slow = new IncrementalTaskQueue(new SlowLoop(loop, executed));
+        for (int i = 0; i < 5; i++) {
+            slow.add(REALM, task("a", 1));
+        }
+        slow.awaitTurn(REALM, task("t", 3));
+
+        runAllSlices();
+
+        assertThat(String.join("", executed)).isEqualTo("tatataaa");
+    }
+
     /** An event loop on which each executed step takes two milliseconds. */
     private record SlowLoop(ManualLoop loop, List<String> steps) implements EventLoopExecutor {
         @Override

@@ -132,7 +132,7 @@ final class RequestQueue {
         Runnable release = session.memory().account().retain();
         session.loopState()
                 .incrementalTasks()
-                .add(
+                .awaitTurn(
                         session.realm(),
                         () -> {
                             release.run();

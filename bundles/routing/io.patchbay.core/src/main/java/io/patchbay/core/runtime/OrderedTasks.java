@@ -88,7 +88,7 @@ final class OrderedTasks {
                 waiting.remove(realm);
             } else {
                 hasStep = true;
-                turns.add(realm, this::takeTurn);
+                turns.awaitTurn(realm, this::takeTurn);
             }
         }
 

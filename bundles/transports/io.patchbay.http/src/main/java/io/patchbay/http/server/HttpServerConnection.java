@@ -229,7 +229,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
                 && !awaitsTurn
                 && (turns.hasTasks(HTTP_REALM) || !turns.mayRunNow(HTTP_REALM))) {
             awaitsTurn = true;
-            turns.add(HTTP_REALM, this::takeTurn);
+            turns.awaitTurn(HTTP_REALM, this::takeTurn);
         }
         return !awaitsTurn;
     }

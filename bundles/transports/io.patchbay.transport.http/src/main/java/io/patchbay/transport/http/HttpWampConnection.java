@@ -318,7 +318,7 @@ final class HttpWampConnection implements SharingConnection {
         if (!deliveryScheduled) {
             deliveryScheduled = true;
             loop.incrementalTasks()
-                    .add(
+                    .awaitTurn(
                             realm,
                             () -> {
                                 deliver();
