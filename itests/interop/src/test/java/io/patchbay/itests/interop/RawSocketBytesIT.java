@@ -123,7 +123,7 @@ class RawSocketBytesIT {
                 .isEqualTo("[8,48,7,{},\"com.example.error\",[],{\"why\":\"so\"}]");
         assertThat(exchange("[66,8," + registration + "]")).startsWith("[67,8");
         assertThat(exchange("[48,9,{},\"com.example.bytes\"]"))
-                .startsWith("[8,48,9,{},\"wamp.error.no_such_procedure\"");
+                .startsWith("[8,48,9,{\"x_no_callee\":true},\"wamp.error.no_such_procedure\"");
         assertThat(exchange("[6,{},\"wamp.close.close_realm\"]"))
                 .isEqualTo("[6,{},\"wamp.close.goodbye_and_out\"]");
         assertThat(exchange(HELLO)).as("another session").startsWith("[2,");
@@ -143,7 +143,9 @@ class RawSocketBytesIT {
         assertThat(connection.readFrame().payload()).startsWith(bytes("93 02"));
         connection.send(frame(0, bytes("94 30 01 80 ae'com.example.no'")));
         assertThat(connection.readFrame().payload())
-                .startsWith(bytes("96 08 30 01 80 bc'wamp.error.no_such_procedure' 91"));
+                .startsWith(
+                        bytes(
+                                "96 08 30 01 81 ab'x_no_callee' c3 bc'wamp.error.no_such_procedure' 91"));
         connection.send(frame(0, bytes("93 06 80 b6'wamp.close.close_realm'")));
         assertThat(connection.readFrame().payload())
                 .isEqualTo(bytes("93 06 80 ba'wamp.close.goodbye_and_out'"));
@@ -158,7 +160,9 @@ class RawSocketBytesIT {
         assertThat(connection.readFrame().payload()).startsWith(bytes("83 02"));
         connection.send(frame(0, bytes("84 18 30 01 a0 6e'com.example.no'")));
         assertThat(connection.readFrame().payload())
-                .startsWith(bytes("86 08 1830 01 a0 781c'wamp.error.no_such_procedure' 81"));
+                .startsWith(
+                        bytes(
+                                "86 08 1830 01 a1 6b'x_no_callee' f5 781c'wamp.error.no_such_procedure' 81"));
         connection.send(frame(0, bytes("83 06 a0 76'wamp.close.close_realm'")));
         assertThat(connection.readFrame().payload())
                 .isEqualTo(bytes("83 06 a0 781a'wamp.close.goodbye_and_out'"));

@@ -95,7 +95,7 @@ class WebSocketBytesIT {
         assertThat(welcome.text()).startsWith("[2,").contains("\"realm\":\"realm1\"");
         connection.send(masked(TEXT, bytes("'[48,1,{},\"com.example.no\"]'")));
         assertThat(connection.readWebSocketFrame().text())
-                .startsWith("[8,48,1,{},\"wamp.error.no_such_procedure\"");
+                .startsWith("[8,48,1,{\"x_no_callee\":true},\"wamp.error.no_such_procedure\"");
         connection.send(masked(TEXT, bytes("'[6,{},\"wamp.close.close_realm\"]'")));
         assertThat(connection.readWebSocketFrame().text())
                 .isEqualTo("[6,{},\"wamp.close.goodbye_and_out\"]");
