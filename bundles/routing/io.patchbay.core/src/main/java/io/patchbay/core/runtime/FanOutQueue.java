@@ -129,7 +129,7 @@ public final class FanOutQueue {
         if (events == null) {
             events = new RealmEvents(realm, addedEntries);
             realms.put(realm, events);
-            loopState.incrementalTasks().add(realm, events::step);
+            loopState.incrementalTasks().awaitTurn(realm, events::step);
         }
         events.entries.add(entry);
         addedEntries++;
@@ -179,7 +179,7 @@ public final class FanOutQueue {
             this.firstSequence = firstSequence;
         }
 
-        /** See {@link IncrementalTaskQueue#add}. */
+        /** See {@link IncrementalTaskQueue#awaitTurn}. */
         boolean step() {
             int work = 0;
             while (work < BATCH_SIZE && !entries.isEmpty()) {
