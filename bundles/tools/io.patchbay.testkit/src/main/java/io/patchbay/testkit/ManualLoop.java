@@ -107,13 +107,25 @@ public final class ManualLoop implements EventLoopExecutor {
         while ((next = nextTimerDueBy(end)) != null) {
             Runnable task = next.task;
             for (ManualLoop loop : group) {
-                loop.now = next.due;
+                loop.skipTo(next.due);
             }
             owner(next).fire(next, task);
             runUntilIdle();
         }
         for (ManualLoop loop : group) {
-            loop.now = end;
+            loop.skipTo(end);
+        }
+    }
+
+    /** Advances the clock of all loops in the group, as slow work would. Runs no timers. */
+    public void spend(Duration time) {
+        Duration end = now.plus(time);
+        group.forEach(loop -> loop.skipTo(end));
+    }
+
+    private synchronized void skipTo(Duration time) {
+        if (time.compareTo(now) > 0) {
+            now = time;
         }
     }
 

@@ -286,6 +286,9 @@ public final class IncrementalTaskQueue {
      * The first batch is submitted before this method returns, and the loops then take turns to
      * advance the iterator. May be called on any thread.
      *
+     * <p>The actions do not wait for the turn of a realm, which suits ending sessions and closing
+     * connections. An action whose cost a tenant controls must queue its work for that realm.
+     *
      * @param items must tolerate concurrent changes of its source
      */
     public static <T> void forEachOnItsLoop(

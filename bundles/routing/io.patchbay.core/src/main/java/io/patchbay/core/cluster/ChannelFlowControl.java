@@ -4,10 +4,8 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.core.session.RouterSession;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -24,8 +22,8 @@ final class ChannelFlowControl {
     private final List<Runnable> drainTasks = new ArrayList<>();
     private int pauseCount;
 
-    /** The number of pauses that this node holds on each sender of the peer. */
-    private final Map<RemoteFlowControl, Integer> remotePauses = new HashMap<>();
+    /** Whether the pauses that the peer has requested are out of effect. */
+    private boolean arePausesLifted;
 
     ChannelFlowControl(Connection connection) {
         this.connection = connection;
@@ -70,7 +68,9 @@ final class ChannelFlowControl {
     /** Pauses a local session at the peer's request. */
     void pause(RouterSession session) {
         paused.add(session);
-        session.pause();
+        if (!arePausesLifted) {
+            session.pause();
+        }
     }
 
     /**
@@ -81,28 +81,12 @@ final class ChannelFlowControl {
         for (RouterSession session : paused) {
             if (session.id() == id) {
                 paused.remove(session);
-                session.resumeLater();
+                if (!arePausesLifted) {
+                    session.resumeLater();
+                }
                 return;
             }
         }
-    }
-
-    /**
-     * Counts a pause of a sender on the peer, and returns whether it is the first. Only that one is
-     * sent, because a single event can cause a pause for each of its subscriptions.
-     */
-    boolean addRemotePause(RemoteFlowControl sender) {
-        return remotePauses.merge(sender, 1, Integer::sum) == 1;
-    }
-
-    /** Returns whether the last pause of a sender on the peer has ended. */
-    boolean removeRemotePause(RemoteFlowControl sender) {
-        return remotePauses.computeIfPresent(sender, (key, count) -> count == 1 ? null : count - 1)
-                == null;
-    }
-
-    List<RemoteFlowControl> pausedRemoteSenders() {
-        return List.copyOf(remotePauses.keySet());
     }
 
     /** Pauses or resumes reading from the peer. Pauses are reference-counted. */
@@ -111,9 +95,14 @@ final class ChannelFlowControl {
         connection.setReading(pauseCount == 0);
     }
 
-    /** Resumes all sessions that the peer had paused before it became unreachable. */
-    void resumeAll() {
-        paused.forEach(RouterSession::resumeLater);
-        paused.clear();
+    /**
+     * Lifts the peer's pauses while it is unreachable, or restores them. They are remembered,
+     * because the peer may not notice an outage.
+     */
+    void setPausesLifted(boolean isLifted) {
+        if (isLifted != arePausesLifted) {
+            arePausesLifted = isLifted;
+            paused.forEach(isLifted ? RouterSession::resumeLater : RouterSession::pause);
+        }
     }
 }

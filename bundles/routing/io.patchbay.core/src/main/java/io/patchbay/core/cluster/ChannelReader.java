@@ -4,7 +4,6 @@ import static io.patchbay.core.meta.SurrogateSession.NODE_IDENTITY;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.core.broker.Broker;
 import io.patchbay.core.dealer.CallErrors;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.meta.SurrogateSession;
@@ -261,16 +260,11 @@ final class ChannelReader {
         switch (message) {
             case Message.Publish m -> {
                 var publisher = new RemoteFlowControl(channel, realm, session);
-                boolean isControl = channel.index == 0;
-                Message.Publish accepted = m;
-                // Matching an event that no subscriber can get would only delay the other realms on
-                // this channel.
-                if (!isControl && realm.policy().handOffMemory().isFull()) {
-                    channel.gaps.onEventRefused(realm, m);
-                    accepted = Broker.toRetainOnly(m);
-                }
-                if (accepted != null) {
-                    realm.broker().receive(channel.counters(), publisher, accepted, isControl);
+                if (channel.index == 0) {
+                    // Meta events keep their order across publishers.
+                    realm.broker().receive(channel.counters(), publisher, m, true);
+                } else {
+                    channel.remoteSenders.onEvent(publisher, m);
                 }
             }
             case Message.Call m -> {

@@ -40,6 +40,7 @@ final class PeerChannel implements ResumableChannelHandler {
     final LoopState loopState;
     final ChannelWriter writer;
     final ChannelFlowControl flow;
+    final RemoteSenders remoteSenders;
     final SessionMemory queueMemory;
     final PendingNodeQueries pendingQueries;
 
@@ -98,6 +99,7 @@ final class PeerChannel implements ResumableChannelHandler {
         this.reader = new ChannelReader(this, symbols);
         this.writer = new ChannelWriter(connection, loopState, symbols);
         this.flow = new ChannelFlowControl(connection);
+        this.remoteSenders = new RemoteSenders(this);
         this.pendingQueries = new PendingNodeQueries(writer, loopState.loop());
     }
 
@@ -226,13 +228,13 @@ final class PeerChannel implements ResumableChannelHandler {
         retainedEvents.onUnresponsive();
         reader.abortCalls();
         pendingQueries.failAll();
-        flow.resumeAll();
+        flow.setPausesLifted(true);
     }
 
     @Override
     public void resumed() {
         isSuspended = false;
-        flow.pausedRemoteSenders().forEach(RemoteFlowControl::repeatPause);
+        flow.setPausesLifted(false);
         advertiser.acknowledgements.onResumed();
         peerNode.onChannelResumed();
     }
@@ -282,6 +284,7 @@ final class PeerChannel implements ResumableChannelHandler {
 
     @Override
     public void closed() {
+        remoteSenders.onChannelClosed();
         antiEntropy.stop();
         peerNode.close();
         advertiser.acknowledgements.onUnresponsive();
@@ -292,7 +295,7 @@ final class PeerChannel implements ResumableChannelHandler {
         }
         reader.close();
         removeCloseListeners();
-        flow.resumeAll();
+        flow.setPausesLifted(true);
         queueMemory.discard();
         pendingQueries.failAll();
         protocol.onChannelClosed(peerNode, loopState.loop());

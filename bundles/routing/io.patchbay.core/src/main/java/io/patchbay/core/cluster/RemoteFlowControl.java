@@ -39,27 +39,15 @@ record RemoteFlowControl(PeerChannel channel, Realm localRealm, long session)
 
     @Override
     public void pause() {
-        loop().execute(
-                        () -> {
-                            if (channel.flow.addRemotePause(this)) {
-                                channel.writer.sendControl(FrameType.PAUSE, localRealm, session);
-                            }
-                        });
-    }
-
-    /**
-     * Restores the pause after a suspension, in which the peer may have lifted it. If it has not,
-     * the RESUME keeps it from counting two.
-     */
-    void repeatPause() {
-        channel.writer.sendControl(FrameType.RESUME, localRealm, session);
-        channel.writer.sendControl(FrameType.PAUSE, localRealm, session);
+        if (loop().inLoop()) {
+            channel.remoteSenders.pause(this);
+        } else {
+            loop().execute(this::pause);
+        }
     }
 
     @Override
     public void resume() {
-        if (channel.flow.removeRemotePause(this)) {
-            channel.writer.sendControl(FrameType.RESUME, localRealm, session);
-        }
+        channel.remoteSenders.resume(this);
     }
 }

@@ -84,15 +84,20 @@ final class Testaments {
             this.node = node;
         }
 
-        /** Removes each replica on its event loop, in batches, and passes it to the action. */
+        /** Removes each replica in a turn of its realm, and passes it to the action. */
         void drain(Consumer<Replica> action) {
             IncrementalTaskQueue.forEachOnItsLoop(
                     bySession.values().iterator(),
                     Replica::loop,
                     replica -> {
-                        if (bySession.remove(replica.testaments.session.id(), replica)) {
-                            action.accept(replica);
-                        }
+                        RouterSession session = replica.testaments.session;
+                        Runnable removal =
+                                () -> {
+                                    if (bySession.remove(session.id(), replica)) {
+                                        action.accept(replica);
+                                    }
+                                };
+                        session.loopState().execute(session.realm(), removal);
                     });
         }
     }

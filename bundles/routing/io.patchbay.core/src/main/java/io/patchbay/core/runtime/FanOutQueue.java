@@ -87,6 +87,8 @@ public final class FanOutQueue {
 
     /**
      * A small part of the backlog, because the events are also held in each serializer's format.
+     * The limit applies to each realm. Their sum is bounded by the memory for sessions, because a
+     * realm needs thousands of those to have a queue at all.
      */
     private long maxBytes() {
         return loopState.maxBacklogBytes() / 8;

@@ -59,8 +59,13 @@ public final class HandOffMemory {
         return account.bytes() > account.threshold(Use.TRAFFIC) / 8 * 7;
     }
 
-    boolean isNearLimit() {
+    public boolean isNearLimit() {
         return account.isNearThreshold(Use.TRAFFIC);
+    }
+
+    /** Charges an {@linkplain #admits admitted} event that waits, until {@link #release}. */
+    public void hold(Message.Publish event) {
+        acquire(event, event.heapSize(), false);
     }
 
     /** Charges a task until {@link #release}, and returns {@code false} if it is refused. */
@@ -75,7 +80,7 @@ public final class HandOffMemory {
         return true;
     }
 
-    synchronized void release(HeapSized data) {
+    public synchronized void release(HeapSized data) {
         Charge charge = Objects.requireNonNull(charges.get(data));
         boolean isLast = --charge.tasks == 0;
         account.adjust(-TASK_BYTES - (isLast ? charge.bytes : 0));

@@ -14,6 +14,8 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -63,8 +65,9 @@ class SuspendedChannelTest {
         assertThat(nodes.get(0).counters().nodeEventsDropped.sum()).isZero();
     }
 
-    @Test
-    void keepsARemotePublisherPausedUntilItsLastPauseEnds() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsARemotePublisherPausedUntilItsLastPauseEnds(boolean isOutageOneSided) {
         var channel = (PeerChannel) nodes.get(0).channels().getLast().other().handler();
         var publisher =
                 new RemoteFlowControl(
@@ -74,7 +77,13 @@ class SuspendedChannelTest {
         nodes.settle();
         assertThat(near.connection().isReading()).isFalse();
 
-        setSuspended(true);
+        if (isOutageOneSided) {
+            nodes.get(0).channels().forEach(end -> end.setSuspended(true));
+        } else {
+            setSuspended(true);
+        }
+        nodes.settle();
+        assertThat(near.connection().isReading()).isTrue();
         setSuspended(false);
         publisher.resumeLater();
         nodes.settle();

@@ -3,7 +3,6 @@ package io.patchbay.core.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.wamp.HeapSized;
@@ -27,7 +26,7 @@ class HandOffFairnessTest {
 
     private final ManualLoop loop = new ManualLoop();
     private final List<Integer> executed = new ArrayList<>();
-    private final LoopState target = new LoopState(new SlowLoop());
+    private final LoopState target = new LoopState(loop);
     private final LoopState other = new LoopState(loop);
     private final List<TestSender> senders = new ArrayList<>();
 
@@ -115,7 +114,11 @@ class HandOffFairnessTest {
     }
 
     private void submit(Path path, TestSender sender, int number) {
-        Runnable task = () -> executed.add(number);
+        Runnable task =
+                () -> {
+                    executed.add(number);
+                    loop.spend(Duration.ofMillis(1));
+                };
         switch (path) {
             case SAME_LOOP, OTHER_LOOP -> assertThat(target.tryRun(sender, DATA, task)).isTrue();
             case NOT_REFUSABLE -> target.run(sender, DATA, task);
@@ -172,29 +175,6 @@ class HandOffFairnessTest {
         @Override
         public void resume() {
             pauses--;
-        }
-    }
-
-    /** An event loop on which each executed task takes a millisecond. */
-    private final class SlowLoop implements EventLoopExecutor {
-        @Override
-        public void execute(Runnable task) {
-            loop.execute(task);
-        }
-
-        @Override
-        public boolean inLoop() {
-            return loop.inLoop();
-        }
-
-        @Override
-        public long nanoTime() {
-            return Duration.ofMillis(executed.size()).toNanos();
-        }
-
-        @Override
-        public Timer schedule(Runnable task, Duration delay) {
-            return loop.schedule(task, delay);
         }
     }
 }
