@@ -74,7 +74,7 @@ final class ManagementDispatcher {
         this.sessions = sessions;
         this.registry = registry;
         this.worker = worker;
-        this.nodes = new NodeCalls(cluster, this::serveForwarded);
+        this.nodes = new NodeCalls(cluster, worker, this::serveForwarded);
     }
 
     /** Returns the protocol over which the nodes forward calls. */

@@ -51,6 +51,7 @@ public final class NodeCalls implements ClusterProtocol {
     private static final int MAX_CALLS_PER_REALM = 64;
 
     private final Supplier<Optional<Cluster>> cluster;
+    private final ManagementDispatcher.Worker worker;
     private final Server server;
     private final Map<String, CallChannel> channels = new ConcurrentHashMap<>();
     private final Map<Uri, Integer> running = new ConcurrentHashMap<>();
@@ -61,7 +62,11 @@ public final class NodeCalls implements ClusterProtocol {
         CompletionStage<Payload> serve(String procedure, ManagementCall call);
     }
 
-    NodeCalls(Supplier<Optional<Cluster>> cluster, Server server) {
+    NodeCalls(
+            Supplier<Optional<Cluster>> cluster,
+            ManagementDispatcher.Worker worker,
+            Server server) {
+        this.worker = worker;
         this.cluster = cluster;
         this.server = server;
     }
@@ -256,9 +261,33 @@ public final class NodeCalls implements ClusterProtocol {
                     answer.thenRun(() -> enough.complete(null));
                 }
             }
-            return enough.handleAsync(
-                    (all, failure) -> merge(collect(answers), onPartial),
-                    Thread::startVirtualThread);
+            Supplier<Payload> merge = () -> merge(collect(answers), onPartial);
+            if (enough.isDone()) {
+                return CompletableFuture.completedStage(merge.get());
+            }
+            return enough.handle((all, failure) -> merge).thenCompose(this::runOffLoop);
+        }
+
+        /**
+         * Merges the results of a query, which can be large, in the turn of its realm. That queue
+         * may drop work, which must not turn a change that has taken effect into an error.
+         */
+        private CompletionStage<Payload> runOffLoop(Supplier<Payload> merge) {
+            if (!procedure.operation().isReadOnly()) {
+                return CompletableFuture.supplyAsync(merge, Thread::startVirtualThread);
+            }
+            var merged = new CompletableFuture<Payload>();
+            worker.submit(
+                            call.caller().realm(),
+                            NodeCalls.this,
+                            0,
+                            () -> merged.complete(merge.get()))
+                    .exceptionally(
+                            failure -> {
+                                merged.completeExceptionally(failure);
+                                return null;
+                            });
+            return merged;
         }
 
         /**

@@ -6,7 +6,9 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.client.WampClient;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientInfo;
+import io.patchbay.core.session.ResultEncoder;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.core.session.RouterSession;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.RealmMemory;
@@ -60,6 +62,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
     /** The estimated size of an invocation's futures and tasks. */
     private static final int INVOCATION_BYTES = 1024;
 
+    private static final int LARGE_RESULT_BYTES = 256 << 10;
+
     private final WampClient client = new WampClient(session.loop()::execute);
 
     /** The router has one subscription per pattern, which several handlers may share. */
@@ -72,6 +76,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+    private final Realm realm;
     private final RealmMemory realmMemory;
     private int pauses;
     private volatile boolean hasEnded;
@@ -80,6 +85,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
     /** Creates a client. Its requests are queued on the event loop behind the join. Thread-safe. */
     LocalClient(RouterHost host, EventLoopExecutor loop, Realm realm, ClientInfo info) {
         super(host, loop, realm, info);
+        this.realm = realm;
         realmMemory = realm.policy().memory();
         client.open(session.id(), this::sendToRouter);
     }
@@ -455,11 +461,33 @@ final class LocalClient extends InProcessSession implements LocalSession {
         try {
             CompletionStage<Payload> response = handler.onCall(details, payload);
             client.addInvocation(request, options -> response.toCompletableFuture().cancel(false));
-            response.whenComplete(
-                    (result, failure) -> queueResponse(request, bytes, result, failure));
+            response.thenApply(result -> encodeIfLarge(details, result))
+                    .whenComplete(
+                            (result, failure) -> queueResponse(request, bytes, result, failure));
         } catch (RuntimeException e) {
             respond(request, bytes, null, e);
         }
+    }
+
+    /**
+     * Encodes a large result, such as a listing of the management API, on the thread that has
+     * produced it. The caller's event loop would have to measure and encode it in a single step.
+     */
+    private @Nullable Payload encodeIfLarge(Dict details, @Nullable Payload result) {
+        if (result == null || result.format() != null || result.heapSize() < LARGE_RESULT_BYTES) {
+            return result;
+        }
+        RouterSession caller = realm.session(details.integer("caller", 0));
+        if (caller == null || caller.output().format() == null) {
+            return result;
+        }
+        Payload encoded =
+                ResultEncoder.encode(
+                        caller,
+                        result.count(),
+                        writer -> result.writeTo(writer, null),
+                        Payload::detach);
+        return encoded == null ? result : encoded; // the caller's queue reports the limit
     }
 
     /** Charges the response while it waits for the loop, because its handler no longer does. */

@@ -5,6 +5,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.broker.HistoryEvent;
 import io.patchbay.core.session.OutboundQueue;
+import io.patchbay.core.session.ResultEncoder;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.history.HistoryCall;
@@ -209,7 +210,15 @@ final class PendingHistoryCall implements HistoryCall {
 
     @Override
     public boolean tryRespond(Consumer<ValueWriter> result) {
-        return ResultEncoder.trySend(caller, result, payload -> tryRespond(Dict.EMPTY, payload));
+        Consumer<ValueWriter> arguments =
+                writer -> {
+                    writer.beginList(1);
+                    result.accept(writer);
+                    writer.endList();
+                };
+        return Boolean.TRUE.equals(
+                ResultEncoder.encode(
+                        caller, 1, arguments, payload -> tryRespond(Dict.EMPTY, payload)));
     }
 
     private void fail(@Nullable Throwable cause) {

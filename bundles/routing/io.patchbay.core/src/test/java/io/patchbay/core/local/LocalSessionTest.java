@@ -13,11 +13,13 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.RouterKit;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.DecodedPayload;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +88,28 @@ class LocalSessionTest {
 
             assertThat(callee.received()).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void encodesLargeResultOnTheThreadThatProducesIt(boolean isJson) {
+        TestClient caller = kit.join(1, isJson ? RouterKit.JSON : RouterKit.MSGPACK);
+        var response = new CompletableFuture<Payload>();
+        session.register(PROCEDURE, Dict.of("disclose_caller", true), (details, args) -> response);
+        kit.settle();
+        caller.call(PROCEDURE.toString());
+        kit.settle();
+        var entries = new ArrayList<>(Collections.nCopies(5_000, "x".repeat(100)));
+        List<String> expected = List.copyOf(entries);
+
+        response.complete(Payload.of(List.of(entries), Map.of("more", true)));
+        entries.clear(); // an event loop that still had to encode them would find none
+        kit.settle();
+
+        DecodedPayload result =
+                caller.next(Message.Result.class).payload().decode(new DecodeBudget());
+        assertThat(result.args()).containsExactly(expected);
+        assertThat(result.kwargs()).isEqualTo(Map.of("more", true));
     }
 
     @Test
