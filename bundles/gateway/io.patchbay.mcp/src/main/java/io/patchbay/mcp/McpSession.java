@@ -200,12 +200,17 @@ final class McpSession {
                             updateActivity();
                         });
         used.session()
-                .thenAccept(
+                .thenCompose(
                         joined -> {
-                            if (!SELF_CHARGING_METHODS.contains(message.method())) {
-                                joined.chargeRequest();
-                            }
-                            request.start(protocol, bytes, joined, loop);
+                            Runnable start =
+                                    () -> {
+                                        if (!SELF_CHARGING_METHODS.contains(message.method())) {
+                                            joined.chargeRequest();
+                                        }
+                                        request.start(protocol, bytes, joined, loop);
+                                    };
+                            // The tenant's grants determine what a listing costs.
+                            return CompletableFuture.runAsync(start, joined::execute);
                         })
                 .whenComplete(
                         (started, failure) -> {

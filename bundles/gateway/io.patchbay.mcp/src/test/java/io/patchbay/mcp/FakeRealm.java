@@ -260,6 +260,11 @@ final class FakeRealm implements LocalSessions {
         public void countLostEvents(LongAdder counter) {}
 
         @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
         public void chargeRequest() {
             if (remainingRequests-- <= 0) {
                 throw new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY);

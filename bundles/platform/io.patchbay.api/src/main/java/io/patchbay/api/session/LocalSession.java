@@ -103,6 +103,13 @@ public interface LocalSession extends Session, AutoCloseable {
      */
     void chargeRequest();
 
+    /**
+     * Runs a short task later on the session's thread, also if the session has ended. Its time
+     * counts for the session's realm, and it waits while that realm has had more than its share.
+     * Use this for work whose cost a client controls, so that it does not delay other realms.
+     */
+    void execute(Runnable task);
+
     /** Leaves the realm. Pending calls fail, and subscriptions and registrations are removed. */
     @Override
     void close();

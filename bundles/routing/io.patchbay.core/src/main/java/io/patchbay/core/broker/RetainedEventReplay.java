@@ -69,6 +69,9 @@ final class RetainedEventReplay {
                 return false;
             }
             deliverIfMatching(topics.next());
+            if (session.loopState().incrementalTasks().isTurnOver()) {
+                break;
+            }
         }
         return true;
     }

@@ -27,6 +27,7 @@ import io.patchbay.wamp.format.ValueReader;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -67,6 +68,11 @@ final class ChannelReader {
             case FrameType.CALLER_CLOSE -> {
                 body.getInt(); // the realm
                 remoteCallers.remove(body.getLong());
+                skipRest(body);
+            }
+            case FrameType.RESUME -> {
+                body.getInt(); // the realm, which may have been deleted since the PAUSE
+                resume(body.getLong());
                 skipRest(body);
             }
             case FrameType.CALLER_IDLE -> {
@@ -113,7 +119,6 @@ final class ChannelReader {
             }
             case FrameType.ROUTE_UPDATE,
                     FrameType.PAUSE,
-                    FrameType.RESUME,
                     FrameType.SYNC_REQUEST,
                     FrameType.ROUTE_DIGEST,
                     FrameType.RETAINED_DIGEST -> {
@@ -157,8 +162,7 @@ final class ChannelReader {
             }
             case FrameType.RETAINED_DIGEST ->
                     channel.retainedEvents.onDigest(realm, body.getLong());
-            case FrameType.PAUSE -> pause(realm, body.getLong());
-            default -> resume(body.getLong());
+            default -> pause(realm, body.getLong());
         }
     }
 
@@ -213,6 +217,13 @@ final class ChannelReader {
             channel.pendingQueries.onResponse(message);
         } else if (realm == null) {
             rejectUnknownRealm(frameType, realmUri, session, message);
+        } else if (frameType == FrameType.EVENT) {
+            var publisher = new RemoteFlowControl(channel, realm, session);
+            var event = (Message.Publish) message;
+            if (!channel.remoteSenders.tryDispatch(publisher, event)) {
+                byte[] encoded = Arrays.copyOfRange(data, bodyOffset, bodyOffset + bodyLength);
+                channel.remoteSenders.queue(publisher, event, format, encoded);
+            }
         } else if (frameType == FrameType.QUERY) {
             handleQuery(realm, session, (Message.Call) message);
         } else if (frameType == FrameType.CALL_REJECTED) {
@@ -258,14 +269,9 @@ final class ChannelReader {
 
     private void handle(Realm realm, long session, Message message) {
         switch (message) {
-            case Message.Publish m -> {
+            case Message.Publish m -> { // a gap event, or a retained event to synchronize
                 var publisher = new RemoteFlowControl(channel, realm, session);
-                if (channel.index == 0) {
-                    // Meta events keep their order across publishers.
-                    realm.broker().receive(channel.counters(), publisher, m, true);
-                } else {
-                    channel.remoteSenders.onEvent(publisher, m);
-                }
+                realm.broker().receive(channel.counters(), publisher, m, channel.index == 0);
             }
             case Message.Call m -> {
                 RemoteCallerSession caller = remoteCaller(session);

@@ -14,6 +14,10 @@ import io.patchbay.wamp.Uri;
  */
 record RemoteFlowControl(PeerChannel channel, Realm localRealm, long session)
         implements FlowControlled {
+    RemoteFlowControl withSession(long id) {
+        return new RemoteFlowControl(channel, localRealm, id);
+    }
+
     @Override
     public LoopState loopState() {
         return channel.loopState;

@@ -5,7 +5,10 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Message.Publish;
+import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.Format;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -20,14 +23,23 @@ import java.util.Queue;
  * <p>All realms share the channel, so it must keep reading while one of them is busy. An event that
  * cannot be dispatched now therefore waits here, like the unread input of a local client, and its
  * publisher is paused. This concerns the events of a realm that has used up its time, and those
- * that were on their way when their publisher was paused.
+ * that were on their way when their publisher was paused. They wait in encoded form, in which all
+ * that a channel can have in flight normally fits into the realm's {@link HandOffMemory}.
  */
 final class RemoteSenders {
+    /** The size of a waiting event without its encoding. */
+    private static final int WAITING_EVENT_BYTES = 64;
+
+    private static final Duration BACKLOG_RETRY_DELAY = Duration.ofMillis(50);
+
     private final PeerChannel channel;
     private final IncrementalTaskQueue turns;
 
     /** The senders for which the peer has got a PAUSE, and no RESUME yet. */
     private final Map<RemoteFlowControl, PausedSender> paused = new HashMap<>();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record WaitingEvent(long publisher, Format format, byte[] encoded) {}
 
     RemoteSenders(PeerChannel channel) {
         this.channel = channel;
@@ -45,23 +57,46 @@ final class RemoteSenders {
         state.proceed();
     }
 
-    /** Dispatches an event after the earlier ones of its publisher, or counts it as dropped. */
-    void onEvent(RemoteFlowControl publisher, Publish event) {
-        Realm realm = publisher.localRealm();
-        if (!paused.containsKey(publisher) && turns.mayRunNow(realm.uri())) {
-            turns.runInTurn(realm.uri(), () -> dispatch(publisher, event));
-        } else if (publisher.handOffMemory().admits(event)) {
-            paused.computeIfAbsent(publisher, PausedSender::new).add((Publish) event.detach());
-        } else {
-            refuse(publisher, event);
+    /** Returns whether events keep their order across publishers, as meta events must. */
+    private boolean isOrdered() {
+        return channel.index == 0;
+    }
+
+    /** Returns the sender in whose queue the events of a publisher wait. */
+    private RemoteFlowControl queueOf(RemoteFlowControl publisher) {
+        return isOrdered() ? publisher.withSession(0) : publisher;
+    }
+
+    /** Dispatches an event at once, or returns {@code false} if it must be queued. */
+    boolean tryDispatch(RemoteFlowControl publisher, Publish event) {
+        boolean mayRun =
+                !paused.containsKey(queueOf(publisher)) && turns.mayRunNow(publisher.realm());
+        if (mayRun) {
+            turns.runInTurn(publisher.realm(), () -> dispatch(publisher, event));
         }
+        return mayRun;
+    }
+
+    /** Queues the encoding of an event, or counts the event as dropped if there is no memory. */
+    void queue(RemoteFlowControl publisher, Publish event, Format format, byte[] encoded) {
+        if (!publisher.handOffMemory().tryHoldEvent(WAITING_EVENT_BYTES + encoded.length)) {
+            refuse(publisher, event);
+            return;
+        }
+        PausedSender sender = paused.computeIfAbsent(queueOf(publisher), PausedSender::new);
+        sender.events.add(new WaitingEvent(publisher.session(), format, encoded));
+        if (!publisher.equals(sender.handle)) {
+            pause(publisher);
+        }
+        sender.proceed();
     }
 
     private void dispatch(RemoteFlowControl publisher, Publish event) {
         if (publisher.handOffMemory().isFull()) {
             refuse(publisher, event); // no subscriber could get it
         } else {
-            publisher.localRealm().broker().receive(channel.counters(), publisher, event, false);
+            Broker broker = publisher.localRealm().broker();
+            broker.receive(channel.counters(), publisher, event, isOrdered());
         }
     }
 
@@ -86,7 +121,7 @@ final class RemoteSenders {
     private final class PausedSender {
         private final RemoteFlowControl handle;
         private final HandOffMemory memory;
-        private final Queue<Publish> events = new ArrayDeque<>(0);
+        private final Queue<WaitingEvent> events = new ArrayDeque<>(0);
         private int pauses;
         private boolean awaitsTurn;
 
@@ -100,47 +135,53 @@ final class RemoteSenders {
             channel.writer.sendControl(frameType, handle.localRealm(), handle.session());
         }
 
-        void add(Publish event) {
-            memory.hold(event);
-            events.add(event);
-            proceed();
-        }
-
-        /** A slow subscriber that pauses the publisher must not cause drops for the others. */
-        private boolean mayDispatch() {
-            return !events.isEmpty() && (pauses == 0 || memory.isNearLimit());
-        }
-
         /** Requests a turn for the events, or resumes the sender if nothing holds it back. */
         void proceed() {
-            if (awaitsTurn) {
+            if (awaitsTurn || pauses > 0) {
                 return;
             }
-            if (mayDispatch()) {
-                awaitsTurn = true;
-                turns.awaitTurn(handle.realm(), this::takeTurn);
-            } else if (pauses == 0) {
+            if (events.isEmpty()) {
                 paused.remove(handle);
                 send(FrameType.RESUME);
+                return;
+            }
+            awaitsTurn = true;
+            if (memory.isBacklogged()) {
+                channel.loop().schedule(this::endTurn, BACKLOG_RETRY_DELAY);
+            } else {
+                turns.awaitTurn(handle.realm(), this::takeTurn);
             }
         }
 
         private boolean takeTurn() {
-            while (mayDispatch() && !turns.isTurnOver()) {
+            while (pauses == 0
+                    && !events.isEmpty()
+                    && !memory.isBacklogged()
+                    && !turns.isTurnOver()) {
                 dispatchNext();
             }
-            awaitsTurn = false;
-            proceed();
+            endTurn();
             return false;
         }
 
+        private void endTurn() {
+            awaitsTurn = false;
+            proceed();
+        }
+
         private void dispatchNext() {
-            Publish event = events.remove();
-            memory.release(event);
+            WaitingEvent event = events.remove();
+            byte[] encoded = event.encoded;
+            memory.releaseEvent(WAITING_EVENT_BYTES + encoded.length);
+            RemoteFlowControl publisher = handle.withSession(event.publisher);
             try {
-                dispatch(handle, event);
+                MessageCodec codec = channel.loopState.codecs().of(event.format);
+                dispatch(publisher, (Publish) codec.decodeTrusted(encoded, 0, encoded.length));
             } catch (RuntimeException e) {
                 channel.failed(e);
+            }
+            if (!publisher.equals(handle)) {
+                resume(publisher);
             }
         }
     }

@@ -397,6 +397,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
     }
 
     @Override
+    public void execute(Runnable task) {
+        session.execute(task);
+    }
+
+    @Override
     public void chargeRequest() {
         chargeRates(Payload.EMPTY);
     }

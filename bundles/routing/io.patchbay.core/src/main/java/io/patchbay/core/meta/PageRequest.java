@@ -75,6 +75,9 @@ record PageRequest(int limit, long after) {
                                 action.accept(entry);
                                 count++;
                             }
+                            if (caller.loopState().incrementalTasks().isTurnOver()) {
+                                break;
+                            }
                         }
                         boolean isDone = count == limit || !entries.hasNext();
                         if (isDone) {

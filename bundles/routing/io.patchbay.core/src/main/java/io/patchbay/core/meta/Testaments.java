@@ -97,7 +97,7 @@ final class Testaments {
                                         action.accept(replica);
                                     }
                                 };
-                        session.loopState().execute(session.realm(), removal);
+                        session.loopState().runOrQueue(session.realm(), removal);
                     });
         }
     }
@@ -193,9 +193,20 @@ final class Testaments {
                 });
     }
 
-    /** Publishes the testaments and deletes their replica. Runs on the session's event loop. */
+    /** Waits for the realm's turn if it is busy, because many sessions can end together. */
     private void onSessionClosed(SessionTestaments testaments) {
-        bySession.remove(testaments.session.id());
+        RouterSession session = testaments.session;
+        bySession.remove(session.id());
+        Runnable releaseMemory = session.memory().account().retain();
+        Runnable task =
+                () -> {
+                    releaseMemory.run();
+                    publishAndDeleteReplica(testaments);
+                };
+        session.loopState().runOrQueue(session.realm(), task);
+    }
+
+    private void publishAndDeleteReplica(SessionTestaments testaments) {
         if (!testaments.session.areLeaveEventsSuppressed()) {
             testaments.publishAll();
         }

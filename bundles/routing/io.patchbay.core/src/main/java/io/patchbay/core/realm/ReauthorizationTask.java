@@ -158,6 +158,10 @@ final class ReauthorizationTask {
                     member.revokeRegistration(callee.registration().id(), REASON);
                 }
             }
+            // A tenant's grants can make a single check take milliseconds.
+            if (session.loopState().incrementalTasks().isTurnOver()) {
+                break;
+            }
         }
         return hasMore();
     }

@@ -44,10 +44,12 @@ public final class HandOffMemory {
      * ones reach all their subscribers.
      */
     public boolean admits(Message.Publish message) {
+        return account.bytes() == 0 || admits(message.heapSize());
+    }
+
+    private boolean admits(long bytes) {
         long queued = account.bytes();
-        boolean fits =
-                queued == 0
-                        || queued + message.heapSize() <= account.threshold(Use.TRAFFIC) / 8 * 7;
+        boolean fits = queued == 0 || queued + bytes <= account.threshold(Use.TRAFFIC) / 8 * 7;
         if (!fits) {
             account.report(PressureAction.REFUSE);
         }
@@ -59,13 +61,29 @@ public final class HandOffMemory {
         return account.bytes() > account.threshold(Use.TRAFFIC) / 8 * 7;
     }
 
-    public boolean isNearLimit() {
+    boolean isNearLimit() {
         return account.isNearThreshold(Use.TRAFFIC);
     }
 
-    /** Charges an {@linkplain #admits admitted} event that waits, until {@link #release}. */
-    public void hold(Message.Publish event) {
-        acquire(event, event.heapSize(), false);
+    /** Returns whether the memory is full, and queued tasks are going to free some of it. */
+    public synchronized boolean isBacklogged() {
+        return !charges.isEmpty() && isFull();
+    }
+
+    /**
+     * Charges an event that waits in encoded form, until {@link #releaseEvent}. Like a publication,
+     * it is refused before the limit.
+     */
+    public boolean tryHoldEvent(long bytes) {
+        boolean fits = admits(bytes);
+        if (fits) {
+            account.reserve(bytes);
+        }
+        return fits;
+    }
+
+    public void releaseEvent(long bytes) {
+        account.adjust(-bytes);
     }
 
     /** Charges a task until {@link #release}, and returns {@code false} if it is refused. */
@@ -80,7 +98,7 @@ public final class HandOffMemory {
         return true;
     }
 
-    public synchronized void release(HeapSized data) {
+    synchronized void release(HeapSized data) {
         Charge charge = Objects.requireNonNull(charges.get(data));
         boolean isLast = --charge.tasks == 0;
         account.adjust(-TASK_BYTES - (isLast ? charge.bytes : 0));

@@ -87,7 +87,12 @@ public final class LoopState {
      * it is neither charged nor refused. Thread-safe.
      */
     public void execute(Uri realm, Runnable task) {
-        loop.execute(() -> orderedTasks.run(realm, 0, task));
+        loop.execute(() -> runOrQueue(realm, task));
+    }
+
+    /** Like {@link #execute}, on this event loop. Runs the task at once if the realm has time. */
+    public void runOrQueue(Uri realm, Runnable task) {
+        orderedTasks.run(realm, 0, task);
     }
 
     /**

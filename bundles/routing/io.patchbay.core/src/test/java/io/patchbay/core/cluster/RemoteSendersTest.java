@@ -3,6 +3,9 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Message;
 
@@ -64,12 +67,57 @@ class RemoteSendersTest {
         return handles;
     }
 
-    @Test
-    void realmWithoutTimeLeftDoesNotMatchEventsWhileTheChannelIsRead() {
+    private void useUpTimeOfRealm() {
         for (int i = 0; i < 3; i++) {
             Runnable slowWork = () -> receiver.loop(0).spend(Duration.ofSeconds(1));
             receiver.state(i).incrementalTasks().runInTurn(receiver.realm().uri(), slowWork);
         }
+    }
+
+    @Test
+    void metaEventsWaitInOrderAndPauseTheirSessions() {
+        TestClient other = nodes.client(0);
+        subscriber.subscribe("wamp.subscription.on_subscribe");
+        nodes.settle();
+        subscriber.received();
+        useUpTimeOfRealm();
+        List<byte[]> frames = nodes.recordFrames();
+
+        publisher.subscribe("first");
+        other.subscribe("second");
+        publisher.subscribe("third");
+        receiver.advance(Duration.ZERO);
+
+        assertThat(received())
+                .containsExactly(publisher.session(), other.session(), publisher.session());
+        assertThat(frames).anyMatch(frame -> frame[0] == FrameType.PAUSE);
+        assertThat(publisher.connection().isReading()).isTrue();
+    }
+
+    @Test
+    void waitingEventsOutlastABacklogOfTheirRealm() {
+        List<RemoteFlowControl> handles = publishBeforePause(List.of("first", "second"));
+        nodes.settle();
+        RouterSession sender = receiver.realm().session(receiver.join().session());
+        var stalledLoop = new ManualLoop();
+        var stalled = new LoopState(stalledLoop);
+        stalled.limitBacklog(0);
+        while (!sender.handOffMemory().isFull()) {
+            long bytes = receiver.memory().handOffs().limit() / 100;
+            assertThat(stalled.tryEnqueue(sender, () -> bytes, 1, () -> {})).isTrue();
+        }
+        handles.forEach(RemoteFlowControl::resumeLater);
+        assertThat(received()).isEmpty();
+
+        stalledLoop.runUntilIdle();
+        receiver.advance(Duration.ofSeconds(1));
+
+        assertThat(received()).containsExactly("first", "second");
+    }
+
+    @Test
+    void realmWithoutTimeLeftDoesNotMatchEventsWhileTheChannelIsRead() {
+        useUpTimeOfRealm();
         List<byte[]> frames = nodes.recordFrames();
 
         publisher.publish(TOPIC, "first");

@@ -10,13 +10,17 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /** Tests that the long tasks of one realm do not delay those of another on the same event loop. */
@@ -78,6 +82,49 @@ class RealmFairnessTest {
         kit.settle();
 
         assertThat(checked.indexOf(kit.realm().uri())).isBetween(0, 10);
+    }
+
+    @Test
+    void revocationDoesNotWaitForABatchOfSlowChecks() {
+        for (int i = 0; i < 100; i++) {
+            busy.subscribe("news." + i);
+        }
+        quiet.subscribe("news");
+        var checked = new ArrayList<Uri>();
+        Authorizer slow =
+                (session, action, uri, match) -> {
+                    checked.add(session.realm());
+                    kit.loop(0).spend(Duration.ofMillis(4));
+                    return Decision.DENY;
+                };
+
+        kit.realms().find(Uri.of("busy")).orElseThrow().reauthorize(slow);
+        kit.realm().reauthorize(slow);
+        kit.advance(Duration.ofSeconds(1));
+
+        assertThat(checked).hasSize(101);
+        assertThat(checked.indexOf(kit.realm().uri())).isBetween(0, 10);
+    }
+
+    @Test
+    void testamentsWaitForTheTurnOfABusyRealm() {
+        quiet.subscribe("farewell");
+        TestClient leaving = kit.join();
+        leaving.call("wamp.session.add_testament", "farewell", List.of(), Map.of());
+        kit.settle();
+        LongAdder publications = kit.realm().policy().counters().publications;
+        long before = publications.sum();
+        kit.state(0)
+                .incrementalTasks()
+                .runInTurn(kit.realm().uri(), () -> kit.loop(0).spend(Duration.ofSeconds(1)));
+
+        kit.realm().session(leaving.session()).shutDown(WampError.KILLED, Dict.EMPTY);
+        kit.loop(0).step();
+        assertThat(publications.sum()).isEqualTo(before);
+        kit.advance(Duration.ofMinutes(1));
+
+        assertThat(quiet.received(Message.Event.class)).hasSize(1);
+        assertThat(publications.sum()).isGreaterThan(before);
     }
 
     @Test
