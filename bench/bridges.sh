@@ -74,7 +74,7 @@ start_bridge() { # LINK: the link to which events from "load publish" are mapped
     cp "$router"/connectors/* "$work_dir/router/deploy/"
     cat >"$work_dir/router/etc/bridges.json" <<EOF
 { "links": [$1],
-  "subscriptions": [{ "name": "bench", "bridge": "broker", "match": { "realm": "realm1", "topic": "com.bench.publish" },
+  "mappings": [{ "name": "bench", "link": "broker", "match": { "realm": "realm1", "topic": "com.bench.publish" },
     "queue": { "bytes_max": 32000000, "when_full": "slow_publisher" },
     "action": { "topic": "events", "value": "{{event.args |> head}}", "options": { "encoding": "string" } } }] }
 EOF

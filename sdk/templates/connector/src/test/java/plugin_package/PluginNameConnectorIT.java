@@ -25,8 +25,8 @@ class PluginNameConnectorIT {
                             "bridges.json",
                             """
                             { "links": [{ "name": "files", "connector": "plugin-name", "directory": "%s" }],
-                              "subscriptions": [
-                                { "name": "orders", "bridge": "files",
+                              "mappings": [
+                                { "name": "orders", "link": "files",
                                   "match": { "realm": "realm1", "topic": "com.example.orders" },
                                   "action": { "topic": "orders", "value": "{{event.args |> head}}" } }] }
                             """

@@ -58,7 +58,7 @@ function editLink({ error, node, name, connector, ...document }) {
 }
 
 async function removeLink({ name }) {
-  const users = (await api.get('/bridges')).filter(({ bridge }) => bridge === name).map((mapping) => mapping.name);
+  const users = (await api.get('/bridges')).filter(({ link }) => link === name).map((mapping) => mapping.name);
   const consequence = users.length ? `These mappings cannot deliver without it: ${users.join(', ')}.` : 'No mapping uses it.';
   confirmDialog('Remove link', `This closes and removes link ${name}. ${consequence}`, async () => {
     await api.delete(path`/bridge_links/${name}`);
@@ -66,11 +66,11 @@ async function removeLink({ name }) {
   });
 }
 
-function toMapping({ name, bridge, direction, realm, topic, match, target, value, argument }, options) {
+function toMapping({ name, link, direction, realm, topic, match, target, value, argument }, options) {
   return direction === OUTBOUND
-    ? { name, bridge, match: { realm, topic, options: { match } },
+    ? { name, link, match: { realm, topic, options: { match } },
       action: { topic: target || undefined, value: value || undefined, options } }
-    : { name, bridge, from: { encoding: 'json', ...options },
+    : { name, link, from: { encoding: 'json', ...options },
       action: { type: 'wamp_publish', realm, topic, args: argument ? [argument] : undefined } };
 }
 
@@ -81,12 +81,12 @@ async function addMapping() {
     return;
   }
   const isOutbound = (input) => input.direction === OUTBOUND;
-  const linkOf = (input) => links.findIndex(({ name }) => name === input.bridge);
+  const linkOf = (input) => links.findIndex(({ name }) => name === input.link);
   const optionsOfLinks = (kind, parent, direction) => links.map((row, index) =>
     new SettingFields(`${kind}${index}`, connectorOf(row)?.[kind] ?? [],
       { parent, when: (input) => input.direction === direction && linkOf(input) === index }));
-  const sources = optionsOfLinks('source', ['from'], INBOUND);
-  const sinks = optionsOfLinks('sink', ['action', 'options'], OUTBOUND);
+  const inbound = optionsOfLinks('inbound', ['from'], INBOUND);
+  const outbound = optionsOfLinks('outbound', ['action', 'options'], OUTBOUND);
   formDialog({
     title: 'Add a mapping',
     text: 'To add filters or retry settings, edit the mapping as JSON afterwards.',
@@ -94,8 +94,8 @@ async function addMapping() {
     fields: [
       { name: 'direction', label: 'Direction', member: 'from', type: 'tabs', options: [OUTBOUND, INBOUND] },
       { name: 'name', label: 'Name', isRequired: true, isHalfWidth: true },
-      { name: 'bridge', label: 'Link', type: 'select', options: links.map(({ name }) => name), isHalfWidth: true },
-      ...sources.flatMap(({ fields }) => fields),
+      { name: 'link', label: 'Link', type: 'select', options: links.map(({ name }) => name), isHalfWidth: true },
+      ...inbound.flatMap(({ fields }) => fields),
       { name: 'realm', label: 'Realm', type: realms.data ? 'select' : 'text', value: defaultRealm(true),
         options: realms.data?.map(({ uri }) => uri) },
       { name: 'topic', label: 'WAMP topic', member: 'match/topic', placeholder: 'com.example.orders',
@@ -107,10 +107,10 @@ async function addMapping() {
       { ...OUTBOUND_VALUE, name: 'value', when: isOutbound, help: `${OUTBOUND_VALUE.help} It is encoded as JSON.` },
       { ...INBOUND_VALUE, name: 'argument', when: (input) => !isOutbound(input),
         help: `${INBOUND_VALUE.help} Records are decoded as JSON.` },
-      ...sinks.flatMap(({ fields }) => fields),
+      ...outbound.flatMap(({ fields }) => fields),
     ],
     action: async (values) => {
-      const options = (isOutbound(values) ? sinks : sources)[linkOf(values)].read(values);
+      const options = (isOutbound(values) ? outbound : inbound)[linkOf(values)].read(values);
       await api.post('/bridges', toMapping(values, options));
       return `Added mapping ${values.name}.`;
     },

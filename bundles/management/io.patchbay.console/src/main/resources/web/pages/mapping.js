@@ -38,11 +38,11 @@ export function mappingState({ state = 'unknown' }) {
   return status(state, LEVELS[state] ?? 'secondary');
 }
 
-/** Describes the source and the destination of a mapping. */
-export function route({ bridge, match, action }) {
+/** Describes the origin and the destination of a mapping. */
+export function route({ link, match, action }) {
   return match
-    ? `${match.topic} in ${match.realm} → ${bridge}`
-    : `${bridge} → ${action.topic ?? action.procedure ?? 'topics'} in ${action.realm}`;
+    ? `${match.topic} in ${match.realm} → ${link}`
+    : `${link} → ${action.topic ?? action.procedure ?? 'topics'} in ${action.realm}`;
 }
 
 /** Returns the age of the oldest queued event, or the records that an inbound mapping has not read. */
@@ -73,7 +73,7 @@ function editJson(definition) {
   jsonDialog({ title: `Edit mapping ${definition.name}`, value: definition, action: (edited) => saveMapping(definition, edited) });
 }
 
-/** Returns the fields for the source and destination of a mapping, each named after its path. */
+/** Returns the fields for the origin and destination of a mapping, each named after its path. */
 function routeFields({ match, action }) {
   if (match) {
     return [
@@ -96,15 +96,15 @@ function routeFields({ match, action }) {
 /** Edits a mapping in a form. The members that have no field keep their values. */
 export async function editMapping(definition) {
   const [links] = await Promise.all([api.get('/bridge_links'), loadConnectors()]);
-  const current = links.find(({ name }) => name === definition.bridge) ?? {};
+  const current = links.find(({ name }) => name === definition.link) ?? {};
   const valueAt = (names) => names.reduce((object, name) => object?.[name], definition);
   const parent = definition.match ? ['action', 'options'] : ['from'];
-  const declared = connectorOf(current)?.[definition.match ? 'sink' : 'source'] ?? [];
+  const declared = connectorOf(current)?.[definition.match ? 'outbound' : 'inbound'] ?? [];
   const options = new SettingFields('option', declared, { parent, document: valueAt(parent) });
   // The options of one connector are invalid for another.
   const similar = links.filter(({ connector }) => connector === (current.connector ?? connector)).map(({ name }) => name);
   const fields = [
-    { name: 'bridge', label: 'Link', type: 'select', options: [...new Set([definition.bridge, ...similar])] },
+    { name: 'link', label: 'Link', type: 'select', options: [...new Set([definition.link, ...similar])] },
     ...routeFields(definition),
     { name: 'filter', label: 'Filter', placeholder: 'None' },
   ].map((field) => ({ ...field, value: valueAt(field.name.split('/')) ?? '' })).filter(({ value }) => typeof value === 'string');
@@ -152,7 +152,7 @@ function summary({ definition, state }) {
   const dropped = Object.values(state.dropped ?? {}).reduce((sum, count) => sum + count, 0);
   return html`
     ${figures([
-      { label: 'State', value: mappingState(state), note: `Link ${definition.bridge}` },
+      { label: 'State', value: mappingState(state), note: `Link ${definition.link}` },
       { label: 'Queued', value: integer(state.queued ?? 0), note: bytes(state.queued_bytes ?? 0) },
       { label: 'Lag', value: lag(definition, state), note: `${integer(state.retried)} retries` },
       { label: 'Delivered', value: integer(state.delivered), note: `of ${integer(state.received)} received` },

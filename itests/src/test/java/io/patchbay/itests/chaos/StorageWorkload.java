@@ -104,7 +104,7 @@ final class StorageWorkload implements AutoCloseable {
                 "bridges.json",
                 """
                 {"id": "chaos", "links": [{"name": "hook", "connector": "http", "url": "http://%s:%d/"}],
-                  "subscriptions": [{"name": "%s", "bridge": "hook",
+                  "mappings": [{"name": "%s", "link": "hook",
                     "match": {"realm": "realm1", "topic": "%s"},
                     "action": {"value": "{{event.args |> head}}"},
                     "queue": {"copies": 2}, "retry": {"max": "1s"}}]}

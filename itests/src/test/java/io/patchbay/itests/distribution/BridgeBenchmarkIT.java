@@ -154,7 +154,7 @@ class BridgeBenchmarkIT {
                 Map.of(
                         "name",
                         name + "-out",
-                        "bridge",
+                        "link",
                         "kafka",
                         "match",
                         Map.of("realm", "realm1", "topic", "com.bench"),
@@ -205,7 +205,7 @@ class BridgeBenchmarkIT {
                 Map.of(
                         "name",
                         name,
-                        "bridge",
+                        "link",
                         "kafka",
                         "from",
                         Map.of("topics", topic, "encoding", "raw"),

@@ -34,7 +34,7 @@ class BridgeClusterIT {
                 node.process().etc("bridges.json"),
                 """
                 {"links": [{"name": "web", "connector": "http", "url": "%s"}],
-                 "subscriptions": [{"name": "people", "bridge": "web",
+                 "mappings": [{"name": "people", "link": "web",
                    "match": {"realm": "com.acme", "topic": "%s"},
                    "action": {"value": "{{event.args |> last}}",
                      "options": {"encoding": "string"}}}]}
@@ -107,7 +107,7 @@ class BridgeClusterIT {
                 node.etc("bridges.json"),
                 """
                 {"links": [{"name": "web", "connector": "http", "url": "%s"}],
-                 "subscriptions": [{"name": "orders", "bridge": "web", "queue": {"copies": 2},
+                 "mappings": [{"name": "orders", "link": "web", "queue": {"copies": 2},
                    "match": {"realm": "realm1", "topic": "com.example.orders"},
                    "retry": {"max": "100ms"},
                    "action": {"key": "{{event.args |> nth(2)}}",

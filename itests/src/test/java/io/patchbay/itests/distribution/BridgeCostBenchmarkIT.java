@@ -264,14 +264,14 @@ class BridgeCostBenchmarkIT {
     private void start(
             String connector, String key, String address, int count, IntFunction<String> fields)
             throws IOException {
-        String mapping = "{\"name\": \"m%d\", \"bridge\": \"link\", %s}";
+        String mapping = "{\"name\": \"m%d\", \"link\": \"link\", %s}";
         List<String> mappings =
                 IntStream.range(0, count)
                         .mapToObj(i -> mapping.formatted(i, fields.apply(i)))
                         .toList();
         String file =
                 """
-                {"links": [{"name": "link", "connector": "%s", "%s": "%s"}], "subscriptions": %s}
+                {"links": [{"name": "link", "connector": "%s", "%s": "%s"}], "mappings": %s}
                 """
                         .formatted(connector, key, address, mappings);
         router.withFeature(connector, true)

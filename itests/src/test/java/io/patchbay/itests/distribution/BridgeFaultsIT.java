@@ -210,7 +210,7 @@ class BridgeFaultsIT {
     private static void assertTableCoversConnectors(FaultFixture fixture) throws Exception {
         var required = new ArrayList<String>();
         for (Map<String, Object> connector : fixture.list("/bridge_connectors")) {
-            boolean consumes = !Caller.list(connector.get("source")).isEmpty();
+            boolean consumes = !Caller.list(connector.get("inbound")).isEmpty();
             for (String end :
                     consumes ? List.of("out", "in-callee", "in-broker") : List.of("out")) {
                 for (Fault fault : Fault.values()) {

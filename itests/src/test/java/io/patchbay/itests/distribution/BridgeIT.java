@@ -34,10 +34,10 @@ class BridgeIT {
         Files.writeString(
                 router.etc("bridges.json"),
                 """
-                {"id": "com.example.bridges", "kind": "broker_bridge", "version": "v1.0",
+                {"id": "com.example.bridges",
                  "links": [{"name": "shop", "connector": "http", "url": "%s"}],
-                 "subscriptions": [{
-                   "name": "orders", "bridge": "shop",
+                 "mappings": [{
+                   "name": "orders", "link": "shop",
                    "match": {"realm": "realm1", "topic": "com.example.orders"},
                    "retry": {"min": "10ms", "max": "100ms"},
                    "action": {"topic": "orders", "key": "{{event.args |> nth(2)}}",

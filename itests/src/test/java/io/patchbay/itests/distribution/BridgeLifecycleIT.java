@@ -203,7 +203,7 @@ class BridgeLifecycleIT {
         return Map.of(
                 "name",
                 topic + "-in",
-                "bridge",
+                "link",
                 "mqtt",
                 "from",
                 Map.of("topics", topic, "encoding", "string"),
@@ -223,7 +223,7 @@ class BridgeLifecycleIT {
         return Map.of(
                 "name",
                 topic + "-out",
-                "bridge",
+                "link",
                 "mqtt",
                 "match",
                 Map.of("realm", realm, "topic", topic),
@@ -232,7 +232,7 @@ class BridgeLifecycleIT {
     }
 
     private static void configure(Object... mappings) throws IOException {
-        replace(router.etc("bridges.json"), Json.write(Map.of("subscriptions", List.of(mappings))));
+        replace(router.etc("bridges.json"), Json.write(Map.of("mappings", List.of(mappings))));
     }
 
     private static void configureLink(String host) throws IOException {

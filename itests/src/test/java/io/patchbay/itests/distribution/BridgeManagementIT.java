@@ -52,7 +52,7 @@ class BridgeManagementIT {
         return Map.of(
                 "name",
                 name,
-                "bridge",
+                "link",
                 link,
                 "match",
                 Map.of("realm", ManagedRouter.REALM, "topic", TOPIC),
@@ -334,7 +334,7 @@ class BridgeManagementIT {
                     "mapping",
                     "bondy.bridge.update",
                     "second",
-                    with(second, "bridge", "broker"));
+                    with(second, "link", "broker"));
 
             admin.result("bondy.bridge.remove", "first");
             admin.result("bondy.bridge.remove", "second");
@@ -449,7 +449,7 @@ class BridgeManagementIT {
                 Map.of("type", "wamp_publish", "realm", ManagedRouter.REALM, "topic", "orders");
         var inbound =
                 Map.of(
-                        "bridge",
+                        "link",
                         "samples",
                         "from",
                         Map.of("topics", "t", "encoding", encoding),

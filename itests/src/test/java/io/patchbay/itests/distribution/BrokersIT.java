@@ -53,9 +53,9 @@ class BrokersIT {
     /** Uses every producer option of a Bondy bridge specification. */
     private static final String BONDY_SPEC =
             """
-            {"id": "main", "kind": "broker_bridge", "version": "v1.0", "meta": {},
-             "subscriptions": [{
-               "bridge": "bondy_kafka_bridge", "meta": {"description": "Orders"},
+            {"id": "main", "meta": {},
+             "mappings": [{
+               "link": "kafka", "meta": {"description": "Orders"},
                "match": {"realm": "realm1", "topic": "com.example.orders",
                  "options": {"match": "exact"}},
                "action": {"type": "produce_sync", "topic": "{{kafka.topics.wamp_events}}",
@@ -69,12 +69,12 @@ class BrokersIT {
             """
             {"links": [{"name": "kafka", "connector": "kafka", "endpoints": "%s",
                "properties": {"reconnect.backoff.max.ms": 500, "session.timeout.ms": 6000}}],
-             "subscriptions": [
-               {"name": "orders", "bridge": "kafka", "retry": {"max": "1s"},
+             "mappings": [
+               {"name": "orders", "link": "kafka", "retry": {"max": "1s"},
                 "match": {"realm": "realm1", "topic": "com.example.orders"},
                 "action": {"topic": "outage", "key": "{{event.args |> nth(2)}}",
                   "value": "{{event.args |> head}}"}},
-               {"name": "work", "bridge": "kafka", "retry": {"max": "1s"},
+               {"name": "work", "link": "kafka", "retry": {"max": "1s"},
                 "from": {"topics": "work"},
                 "action": {"type": "wamp_call", "realm": "realm1",
                   "procedure": "com.example.work"}}]}
@@ -184,7 +184,7 @@ class BrokersIT {
 """
 {"links": [{"name": "kafka", "connector": "kafka", "endpoints": "%s",
    "properties": {"metadata.max.age.ms": 500}}],
- "subscriptions": [%s]}
+ "mappings": [%s]}
 """
                             .formatted(kafka.plainEndpoint(), KafkaRoundTrip.MAPPINGS));
             router.start();
@@ -348,8 +348,8 @@ class BrokersIT {
                     """
                     {"links": [
                        {"name": "mqtt", "connector": "mqtt", "endpoint": "127.0.0.1:%d"}],
-                     "subscriptions": [{
-                       "name": "orders", "bridge": "mqtt",
+                     "mappings": [{
+                       "name": "orders", "link": "mqtt",
                        "match": {"realm": "realm1", "topic": "com.example.orders"},
                        "action": {"topic": "orders", "value": "{{event.args |> head}}"}}]}
                     """

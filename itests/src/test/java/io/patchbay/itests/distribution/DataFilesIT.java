@@ -210,14 +210,14 @@ class DataFilesIT {
                         .formatted(perTopic("{\"uri\": \"TOPIC\", \"is_durable\": true}"));
         String mapping =
                 """
-                {"name": "TOPIC", "bridge": "hook", "match": {"realm": "shop", "topic": "TOPIC"},
+                {"name": "TOPIC", "link": "hook", "match": {"realm": "shop", "topic": "TOPIC"},
                  "action": {"value": "{{event.args |> head}}", "options": {"encoding": "string"}}}
                 """;
         String bridges =
                 """
-                {"id": "com.example.bridges", "kind": "broker_bridge", "version": "v1.0",
+                {"id": "com.example.bridges",
                  "links": [{"name": "hook", "connector": "http", "url": "%s"}],
-                 "subscriptions": %s}
+                 "mappings": %s}
                 """
                         .formatted(server.url(), perTopic(mapping));
         router.withConfig("realms.json", realms).withConfig("bridges.json", bridges);

@@ -92,12 +92,12 @@ class EntryPointMemoryIT {
             """;
     private static final String OUTBOUND =
             """
-            {"name": "%1$s", "bridge": "%2$s", "match": {"realm": "noisy", "topic": "%1$s"},
+            {"name": "%1$s", "link": "%2$s", "match": {"realm": "noisy", "topic": "%1$s"},
              "delivery": "%3$s", "action": {"topic": "%1$s", "value": "{{event.args |> head}}"}}
             """;
     private static final String INBOUND =
             """
-            {"name": "%1$s-in", "bridge": "mqtt-in", "from": {"topics": "%1$s"},
+            {"name": "%1$s-in", "link": "mqtt-in", "from": {"topics": "%1$s"},
              "action": {"type": "wamp_call", "realm": "noisy", "procedure": "wait.call"}}
             """;
 

@@ -87,7 +87,7 @@ final class FaultFixture implements AutoCloseable {
     }
 
     void configure(List<?> links, List<?> mappings) throws IOException {
-        byte[] json = Json.write(Map.of("links", links, "subscriptions", mappings));
+        byte[] json = Json.write(Map.of("links", links, "mappings", mappings));
         Files.move(
                 Files.write(folder.resolve("bridges.json"), json),
                 router.etc("bridges.json"),

@@ -97,7 +97,7 @@ abstract class FaultRoute implements AutoCloseable {
     final Map<String, Object> mapping(int revision) {
         var mapping = new HashMap<String, Object>();
         mapping.put("name", cell.name());
-        mapping.put("bridge", linkName());
+        mapping.put("link", linkName());
         mapping.put("meta", Map.of("revision", revision));
         // Frequent retries cost CPU time, and only a single record must use up its attempts.
         mapping.put(

@@ -44,7 +44,7 @@ final class FixedLimitFixture implements AutoCloseable {
             """;
     private static final String AVRO_INBOUND =
             """
-            {"name": "%s", "bridge": "kafka-in",
+            {"name": "%s", "link": "kafka-in",
              "from": {"topics": "avro", "encoding": {"type": "avro", "registry": {"url": "%s"}}},
              "action": {"type": "wamp_publish", "realm": "noisy", "topic": "decoded"}}
             """;
@@ -58,13 +58,13 @@ final class FixedLimitFixture implements AutoCloseable {
             """;
     private static final String OUTBOUND =
             """
-            {"name": "%1$s", "bridge": "%2$s", "match": {"realm": "noisy", "topic": "%3$s"},
+            {"name": "%1$s", "link": "%2$s", "match": {"realm": "noisy", "topic": "%3$s"},
              "delivery": "%4$s", "queue": {"when_full": "drop_oldest", "bytes_max": "200MiB"},
              "action": {"topic": "%3$s", "value": "{{event.args |> head}}", "options": %5$s}}
             """;
     private static final String INBOUND =
             """
-            {"name": "%s", "bridge": "%s", "from": {"topics": "%s"},
+            {"name": "%s", "link": "%s", "from": {"topics": "%s"},
              "action": {"type": "wamp_call", "realm": "noisy", "procedure": "%s"%s}}
             """;
 

@@ -111,7 +111,7 @@ class KafkaClusterIT {
                 Map.of(
                         "name",
                         name,
-                        "bridge",
+                        "link",
                         "kafka",
                         "shards",
                         SHARDS,

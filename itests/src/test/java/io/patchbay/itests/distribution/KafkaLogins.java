@@ -130,7 +130,7 @@ final class KafkaLogins {
         return Map.of(
                 "name",
                 "login-" + link,
-                "bridge",
+                "link",
                 link,
                 "from",
                 Map.of("topics", TOPIC),

@@ -35,17 +35,17 @@ final class KafkaRoundTrip {
     /** The mapping {@code parse} accepts only JSON, so most records become its dead letters. */
     static final String MAPPINGS =
 """
-{"name": "load", "bridge": "kafka",
+{"name": "load", "link": "kafka",
  "from": {"topic_pattern": "any[.].*", "encoding": "raw"},
  "action": {"type": "wamp_publish", "realm": "realm1", "topic": "com.example.any",
    "kwargs": {"topic": "{{record.topic}}", "key": "{{record.key}}",
      "headers": "{{record.header_list}}"}}},
-{"name": "copy", "bridge": "kafka",
+{"name": "copy", "link": "kafka",
  "match": {"realm": "realm1", "topic": "com.example.any"},
  "action": {"topic": "copies", "key": "{{event.kwargs.key}}",
    "headers": "{{event.kwargs.headers}}", "value": "{{event.args |> head}}",
    "options": {"encoding": "raw"}}},
-{"name": "parse", "bridge": "kafka", "dead_letters": {"topic": "rejected"},
+{"name": "parse", "link": "kafka", "dead_letters": {"topic": "rejected"},
  "from": {"topic_pattern": "any[.].*", "encoding": "json"},
  "action": {"type": "wamp_publish", "realm": "realm1", "topic": "com.example.json"}}
 """;

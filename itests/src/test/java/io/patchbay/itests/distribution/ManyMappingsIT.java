@@ -277,7 +277,7 @@ class ManyMappingsIT {
             mappings.put(name, route);
             specs.add(
                     """
-                    {"name": "%s", "bridge": "%s", "retry": {"min": "1s", "max": "2s"}, %s}
+                    {"name": "%s", "link": "%s", "retry": {"min": "1s", "max": "2s"}, %s}
                     """
                             .formatted(name, route.link, route.fields.replace("NAME", name)));
         }
@@ -285,8 +285,8 @@ class ManyMappingsIT {
                 .withConfig(
                         "bridges.json",
                         """
-                        {"id": "com.example.bridges", "kind": "broker_bridge", "version": "v1.0",
-                         "links": %s, "subscriptions": %s}
+                        {"id": "com.example.bridges",
+                         "links": %s, "mappings": %s}
                         """
                                 .formatted(links, specs));
     }

@@ -47,15 +47,15 @@ class MqttIT {
     private static final String LIMITED_SPEC =
             """
             {"links": [{"name": "limited", "connector": "mqtt", "endpoint": "localhost:1883"}],
-             "subscriptions": [
-               {"name": "limited", "bridge": "limited", "from": {"topics": "limited/+"},
+             "mappings": [
+               {"name": "limited", "link": "limited", "from": {"topics": "limited/+"},
                 "action": {"type": "wamp_call", "realm": "realm1", "authid": "devices",
                   "procedure": "com.example.limited",
                   "reply": {"topic_prefix": "replies/", "max_pending": 1, "timeout": "1m",
                     "value": {"sum": "{{result.args |> head |> add(1)}}"}}}},
-               {"name": "replayed", "bridge": "limited", "from": {"topics": "replayed"},
+               {"name": "replayed", "link": "limited", "from": {"topics": "replayed"},
                 "action": {"type": "wamp_call", "realm": "realm1", "procedure": "com.example.replayed"}},
-               {"name": "hasty", "bridge": "limited", "from": {"topics": "hasty"},
+               {"name": "hasty", "link": "limited", "from": {"topics": "hasty"},
                 "action": {"type": "wamp_call", "realm": "realm1", "authid": "devices",
                   "procedure": "com.example.slow",
                   "reply": {"topic_prefix": "replies/", "timeout": "1s"}}}]}
@@ -119,9 +119,9 @@ class MqttIT {
                             .replace("localhost:9001", "127.0.0.1:" + mqtt.tlsPort());
             Map<String, Object> document = Caller.dict(Json.read(local.getBytes(UTF_8)));
             links.addAll(Caller.list(document.get("links")));
-            mappings.addAll(Caller.list(document.get("subscriptions")));
+            mappings.addAll(Caller.list(document.get("mappings")));
         }
-        return Json.write(Map.of("links", links, "subscriptions", mappings));
+        return Json.write(Map.of("links", links, "mappings", mappings));
     }
 
     /** Starts the router and waits until every inbound mapping has a subscription. */

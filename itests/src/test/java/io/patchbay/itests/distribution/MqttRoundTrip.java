@@ -48,15 +48,15 @@ final class MqttRoundTrip {
             """
             {"links": [{"name": "%1$s", "connector": "mqtt", "endpoint": "localhost:1883",
                "version": "%2$s", "packet_bytes_max": %3$d}],
-             "subscriptions": [
-               {"name": "%1$s-in", "bridge": "%1$s",
+             "mappings": [
+               {"name": "%1$s-in", "link": "%1$s",
                 "from": {"topics": "%1$s/in/+/#", "encoding": "raw", "message_bytes_max": %4$d},
                 "action": {"type": "wamp_publish", "realm": "realm1",
                   "kwargs": {"topic": "{{record.topic}}", "headers": "{{record.header_list}}"}}},
-               {"name": "%1$s-mapped", "bridge": "%1$s",
+               {"name": "%1$s-mapped", "link": "%1$s",
                 "match": {"realm": "realm1", "topic": "%1$s.up.", "options": {"match": "prefix"}},
                 "action": {"value": "", "options": {"encoding": "raw"}}},
-               {"name": "%1$s-out", "bridge": "%1$s",
+               {"name": "%1$s-out", "link": "%1$s",
                 "match": {"realm": "realm1", "topic": "%1$s.out"},
                 "action": {"topic": "{{event.kwargs.topic}}", "headers": "{{event.kwargs.headers}}",
                   "value": "{{event.args |> head}}", "options": {"encoding": "raw"}}}]}

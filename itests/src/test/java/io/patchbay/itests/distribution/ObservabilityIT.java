@@ -60,7 +60,7 @@ class ObservabilityIT {
     private static final String BRIDGE =
             """
             {"links": [{"name": "hooks", "connector": "http", "url": "%s"}],
-             "subscriptions": [{"name": "orders", "bridge": "hooks",
+             "mappings": [{"name": "orders", "link": "hooks",
                "match": {"realm": "realm1", "topic": "shop.order"}, "action": {"topic": "orders"}}]}
             """;
 

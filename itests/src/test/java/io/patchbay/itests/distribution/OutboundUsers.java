@@ -216,7 +216,7 @@ final class OutboundUsers implements AutoCloseable {
                 "bondy.bridge.add",
                 Map.of(
                         "name", name,
-                        "bridge", name,
+                        "link", name,
                         "match", Map.of("realm", REALM, "topic", name),
                         "retry", Map.of("min", "100ms", "max", "200ms"),
                         "action", action));

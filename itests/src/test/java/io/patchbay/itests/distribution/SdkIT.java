@@ -60,9 +60,9 @@ class SdkIT {
             Map.of(
                     "connector",
                     "file-spool",
-                    "sink",
+                    "outbound",
                     "file-out",
-                    "source",
+                    "inbound",
                     "file-in",
                     "auth",
                     "api-key",
@@ -94,10 +94,10 @@ class SdkIT {
     /** Passes the events of another topic through the connector to the intercepted one. */
     private static final String CHAT_MAPPINGS =
             """
-            "subscriptions": [
-              {"name": "raw", "bridge": "writer", "match": {"realm": "realm1", "topic": "com.example.raw"},
+            "mappings": [
+              {"name": "raw", "link": "writer", "match": {"realm": "realm1", "topic": "com.example.raw"},
                "action": {"topic": "chat", "value": "{{event.args |> head}}", "options": {"encoding": "json"}}},
-              {"name": "chat", "bridge": "reader", "from": {"topic": "chat", "encoding": "json"},
+              {"name": "chat", "link": "reader", "from": {"topic": "chat", "encoding": "json"},
                "action": {"type": "wamp_publish", "realm": "realm1", "topic": "com.example.chat.lobby"}},
             """;
 
@@ -129,7 +129,7 @@ class SdkIT {
                 router.etc("bridges.json"),
                 readmeJson("connector")
                         .replace("/var/tmp/spool", spool)
-                        .replace("\"subscriptions\": [", CHAT_MAPPINGS));
+                        .replace("\"mappings\": [", CHAT_MAPPINGS));
         Files.writeString(router.etc("apis.json"), CHAT_API);
         String realms =
                 Files.readString(router.etc("realms.json"))

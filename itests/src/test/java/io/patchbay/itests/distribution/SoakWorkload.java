@@ -98,25 +98,25 @@ final class SoakWorkload {
 
     private static final String TENANT_OUTBOUND =
             """
-            {"name": "tenant-%1$d-out", "bridge": "mqtt",
+            {"name": "tenant-%1$d-out", "link": "mqtt",
              "match": {"realm": "com.example.soak", "topic": "soak.tenant.%1$d"},
              "action": {"topic": "tenant-%1$d", "value": "{{event.args |> head}}"}}
             """;
     private static final String TENANT_INBOUND =
             """
-            {"name": "tenant-%1$d-in", "bridge": "return", "from": {"topics": "tenant-%1$d"},
+            {"name": "tenant-%1$d-in", "link": "return", "from": {"topics": "tenant-%1$d"},
              "action": {"type": "wamp_call", "realm": "com.example.soak", "procedure": "soak.echo.tenants"}}
             """;
 
     private static final String OUTBOUND =
             """
-            {"name": "%1$s-out", "bridge": "%1$s",
+            {"name": "%1$s-out", "link": "%1$s",
              "match": {"realm": "com.example.soak", "topic": "soak.events"},
              "action": {"topic": "out", "value": "{{event.args |> head}}"}}
             """;
     private static final String INBOUND =
             """
-            {"name": "%1$s-in", "bridge": "%1$s", "from": {"topics": "in"},
+            {"name": "%1$s-in", "link": "%1$s", "from": {"topics": "in"},
              "action": {"type": "wamp_call", "realm": "com.example.soak", "procedure": "soak.echo.%1$s"}}
             """;
 

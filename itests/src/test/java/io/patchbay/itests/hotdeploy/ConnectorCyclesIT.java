@@ -30,8 +30,8 @@ class ConnectorCyclesIT {
             """
             {"id": "cycles",
              "links": [{"name": "file", "connector": "scripted"}],
-             "subscriptions": [{
-               "name": "orders", "bridge": "file",
+             "mappings": [{
+               "name": "orders", "link": "file",
                "match": {"realm": "realm1", "topic": "com.example.orders"},
                "action": {"value": "{{event.args |> head}}", "options": {"encoding": "string"}}}]}
             """;

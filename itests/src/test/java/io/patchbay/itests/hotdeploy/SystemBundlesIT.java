@@ -63,11 +63,11 @@ class SystemBundlesIT {
             """
             {"links": [{"name": "hook", "connector": "http", "url": "%1$s"},
                        {"name": "counter", "connector": "counter"}],
-             "subscriptions": [
-               {"name": "out", "bridge": "hook", "match": {"realm": "realm1", "topic": "%2$s"},
+             "mappings": [
+               {"name": "out", "link": "hook", "match": {"realm": "realm1", "topic": "%2$s"},
                 "action": {"topic": "events", "key": "{{event.args |> head}}",
                   "value": "{{event.args |> head}}", "options": {"encoding": "string"}}},
-               {"name": "in", "bridge": "counter", "from": {"encoding": "string"},
+               {"name": "in", "link": "counter", "from": {"encoding": "string"},
                 "action": {"type": "wamp_publish", "realm": "realm1", "topic": "%2$s"}}]}
             """;
     private static final String APIS =

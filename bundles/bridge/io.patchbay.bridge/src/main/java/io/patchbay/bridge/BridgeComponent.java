@@ -260,7 +260,7 @@ public final class BridgeComponent
     }
 
     private static String connectorName(Map<String, Object> properties) {
-        return SpecNames.normalize(String.valueOf(properties.get(BridgeConnector.NAME)));
+        return String.valueOf(properties.get(BridgeConnector.NAME));
     }
 
     @Reference(

@@ -79,7 +79,7 @@ final class BridgeProcedures {
     private static final Schema MAPPING_SPEC =
             object("Mapping")
                     .optional(STRING, NAME)
-                    .required(STRING, "bridge")
+                    .required(STRING, LINK)
                     .optional(MATCH, "match")
                     .optional(OBJECT, "from")
                     .optional(ANY, "filter")
@@ -95,7 +95,7 @@ final class BridgeProcedures {
                     .with("additionalProperties", true);
     private static final Schema STATUS =
             object("MappingStatus")
-                    .required(STRING, NAME, "bridge", "state")
+                    .required(STRING, NAME, LINK, "state")
                     .optional(STRING, ERROR, "last_error")
                     .optional(INTEGER, "received", "recovered", "returned", "delivered", "retried")
                     .optional(INTEGER, "failed", "filtered", "looped", "lost_by_subscribers")

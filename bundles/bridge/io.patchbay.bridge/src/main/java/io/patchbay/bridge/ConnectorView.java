@@ -29,7 +29,7 @@ final class ConnectorView {
     static final Schema SCHEMA =
             object("Connector")
                     .required(STRING, "name")
-                    .required(SETTING.list(), "link", "sink", "source");
+                    .required(SETTING.list(), "link", "outbound", "inbound");
 
     private ConnectorView() {}
 
@@ -37,8 +37,8 @@ final class ConnectorView {
         var view = new LinkedHashMap<String, Object>();
         view.put("name", name);
         view.put("link", describe(types.link()));
-        view.put("sink", describe(types.sink()));
-        view.put("source", describe(types.source()));
+        view.put("outbound", describe(types.sink()));
+        view.put("inbound", describe(types.source()));
         return view;
     }
 

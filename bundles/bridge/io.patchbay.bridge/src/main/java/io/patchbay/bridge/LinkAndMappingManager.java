@@ -713,7 +713,7 @@ final class LinkAndMappingManager implements AutoCloseable {
         return Map.of(
                 "name",
                 name,
-                "bridge",
+                "link",
                 link,
                 "state",
                 "failing",

@@ -112,10 +112,10 @@ class BridgeComponentTest {
     @ValueSource(
             strings = {
                 "{`links`: [],}",
-                "{`subscriptions`: [{`bridge`: `erp`, `from`: {}, `action`: {`realm`: `a`, `topic`: `{{a |> hed}}`}}]}",
-                "{`subscriptions`: [{`bridge`: `erp`, `from`: {`encoding`: `jsno`}, `action`: {`realm`: `a`}}]}",
+                "{`mappings`: [{`link`: `erp`, `from`: {}, `action`: {`realm`: `a`, `topic`: `{{a |> hed}}`}}]}",
+                "{`mappings`: [{`link`: `erp`, `from`: {`encoding`: `jsno`}, `action`: {`realm`: `a`}}]}",
                 "{`links`: [{`name`: `erp`, `ulr`: `a`}]}",
-                "{`subscriptions`: [{`bridge`: `erp`, `from`: {}, `action`: {`relm`: `a`}}]}"
+                "{`mappings`: [{`link`: `erp`, `from`: {}, `action`: {`relm`: `a`}}]}"
             })
     void invalidFileBlocksReadinessAtStartupAndIsIgnoredOnReload(String invalid)
             throws IOException {
@@ -168,9 +168,7 @@ class BridgeComponentTest {
 
             reload(
                     component,
-                    "{`links`: [{`name`: `erp`}], `subscriptions`: [{`bridge`: `erp`, "
-                            + members
-                            + "}]}");
+                    "{`links`: [{`name`: `erp`}], `mappings`: [{`link`: `erp`, " + members + "}]}");
 
             assertThat(component.unmetCondition().orElseThrow()).contains(pointer + " is ");
         } finally {
@@ -205,7 +203,7 @@ class BridgeComponentTest {
                 Map.of(
                         "name",
                         "m",
-                        "bridge",
+                        "link",
                         "erp",
                         "match",
                         Map.of("realm", "r"),
@@ -242,7 +240,7 @@ class BridgeComponentTest {
             component.addStore(store);
             reload(
                     component,
-                    "{`subscriptions`: [{`name`: `orders`, `bridge`: `erp`, `ready`: true,"
+                    "{`mappings`: [{`name`: `orders`, `link`: `erp`, `ready`: true,"
                             + " `match`: {`realm`: `a`, `topic`: `a`}, `action`: {}}]}");
             await().until(() -> component.unmetCondition().orElse("").contains("link erp"));
 
@@ -274,7 +272,7 @@ class BridgeComponentTest {
         writeFile(
                 """
                 {`links`: [{`name`: `shop`, `connector`: `erp`, `pin`: `hunter1`}],
-                 `subscriptions`: [{`name`: `m`, `bridge`: `shop`, `match`: {`realm`: `a`},
+                 `mappings`: [{`name`: `m`, `link`: `shop`, `match`: {`realm`: `a`},
                    `action`: {`headers`: {`Authorization`: `hunter2`}}}]}
                 """);
         Path settings = Files.writeString(base.resolve("b.cfg"), "link.erp.url = $[env:URL]");
@@ -309,7 +307,7 @@ class BridgeComponentTest {
     @Test
     void startsAfterTheManagementApiHasReplacedWhatADeclarationNeeds() throws IOException {
         writeFile(
-                "{`subscriptions`: [{`name`: `m`, `bridge`: `erp`, `match`: {`realm`: `a`},"
+                "{`mappings`: [{`name`: `m`, `link`: `erp`, `match`: {`realm`: `a`},"
                         + " `action`: {`options`: {`ttl`: `{{event.topic}}`}}}]}");
         var store = new MemoryStore();
         BridgeComponent first = start(store, Map.of());
@@ -357,8 +355,8 @@ class BridgeComponentTest {
         Files.writeString(
                 base.resolve("etc/bridges.json"),
                 """
-                {"id": "shop", "subscriptions": [{
-                  "name": "orders", "bridge": "erp", "action": {},
+                {"id": "shop", "mappings": [{
+                  "name": "orders", "link": "erp", "action": {},
                   "match": {"realm": "realm1", "topic": "com.example.orders"}}]}
                 """);
         var realm = new FakeRealm();

@@ -189,7 +189,7 @@ class LinkAndMappingManagerTest {
                 Map.of(
                         "name",
                         "orders",
-                        "bridge",
+                        "link",
                         "list",
                         "match",
                         Map.of(
@@ -573,7 +573,7 @@ class LinkAndMappingManagerTest {
                         Map.of(
                                 "name",
                                 "in",
-                                "bridge",
+                                "link",
                                 "list",
                                 "from",
                                 Map.of("encoding", "string"),
@@ -714,7 +714,7 @@ class LinkAndMappingManagerTest {
                         Map.of(
                                 "name",
                                 "in",
-                                "bridge",
+                                "link",
                                 "list",
                                 "from",
                                 Map.of("encoding", "string"),
@@ -789,7 +789,7 @@ class LinkAndMappingManagerTest {
                     public void close() {}
                 };
         bridges.addConnector("list", (name, settings) -> connection, Map.of("service.ranking", 1));
-        var spec = new HashMap<String, Object>(Map.of("name", "in", "bridge", "list"));
+        var spec = new HashMap<String, Object>(Map.of("name", "in", "link", "list"));
         spec.put("from", Map.of("encoding", "string"));
         spec.put("action", Map.of("type", "wamp_publish", "realm", FakeRealm.NAME));
         spec.put("dead_letters", Map.of("topic", "dead"));
@@ -829,7 +829,7 @@ class LinkAndMappingManagerTest {
         var action = Map.of("type", "wamp_publish", "realm", FakeRealm.NAME);
         apply(
                 MappingSpec.read(
-                        Map.of("name", "in", "bridge", "list", "from", from, "action", action)));
+                        Map.of("name", "in", "link", "list", "from", from, "action", action)));
         RunningMapping mapping = bridges.mapping("in").orElseThrow();
 
         requested.await();
@@ -912,7 +912,7 @@ class LinkAndMappingManagerTest {
                         Map.of(
                                 "name",
                                 "in",
-                                "bridge",
+                                "link",
                                 "list",
                                 "from",
                                 Map.of("encoding", "string"),

@@ -369,7 +369,7 @@ class SourceReleaserTest {
         return MappingSpec.read(
                 Map.of(
                         "name", name,
-                        "bridge", LINK.name(),
+                        "link", LINK.name(),
                         "shards", shards,
                         "from", from,
                         "action", Map.of("realm", FakeRealm.NAME, "topic", "com.example.in")));

@@ -45,7 +45,7 @@ class UnusableMappingTest {
     private static final String LINK = "{`name`: `erp`}";
     private static final String MAPPING =
             """
-            {`name`: `orders`, `bridge`: `erp`, `delivery`: `at_least_once`,
+            {`name`: `orders`, `link`: `erp`, `delivery`: `at_least_once`,
              `match`: {`realm`: `realm1`, `topic`: `com.example.orders`},
              `action`: {`value`: `{{event.args |> head}}`, `headers`: {`a`: `b`},
                         `options`: {`encoding`: `string`}}}
@@ -171,7 +171,7 @@ class UnusableMappingTest {
         put(
                 MAPPINGS,
                 NAME,
-                "{`name`: `orders`, `bridge`: `erp`, `action`: {`realm`: `realm1`},"
+                "{`name`: `orders`, `link`: `erp`, `action`: {`realm`: `realm1`},"
                         + " `from`: {`pin`: `$[local:declaration]`}}");
         start();
 

@@ -1,6 +1,7 @@
 package io.patchbay.migration;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.json.Json;
 import io.patchbay.spi.realm.RealmDirectory;
 
 import java.io.IOException;
@@ -249,11 +250,12 @@ final class BondyImporter {
     }
 
     private void integrations() throws IOException {
-        copyFile("api_gateway.config_file", "etc/apis.json");
+        readFile("api_gateway.config_file")
+                .ifPresent(text -> result.files.put("etc/apis.json", text));
         if (conf.isOn("broker_bridge.kafka.enabled", false)) {
             result.feature("kafka", true);
             result.settings("bridge").put("link.kafka.enabled", "on");
-            copyFile("broker_bridge.config_file", "etc/bridges.json");
+            readFile("broker_bridge.config_file").ifPresent(this::bridges);
             copyKeys("broker_bridge\\.kafka\\..*", "bridge", "broker_bridge.", "link.");
         } else {
             conf.ignore("broker_bridge.kafka.");
@@ -272,8 +274,21 @@ final class BondyImporter {
         }
     }
 
-    private void copyFile(String key, String target) throws IOException {
-        readFile(key).ifPresent(text -> result.files.put(target, text));
+    /** Bondy calls a mapping a subscription, and its link a bridge. */
+    private void bridges(String text) {
+        ConfigReader bondy = Documents.parseJson("broker_bridge.config_file", text);
+        var mappings = new ArrayList<Map<String, Object>>();
+        for (ConfigReader subscription : Documents.items(bondy, "subscriptions")) {
+            Map<String, Object> mapping = subscription.asMap();
+            mapping.remove("bridge");
+            mapping.put(
+                    "link", subscription.getString("bridge").replaceAll("^bondy_|_bridge$", ""));
+            mappings.add(mapping);
+        }
+        Map<String, Object> file = bondy.asMap();
+        file.keySet().removeAll(List.of("kind", "version", "subscriptions"));
+        file.put("mappings", mappings);
+        result.files.put("etc/bridges.json", Json.indented(file) + "\n");
     }
 
     /** Reads the file that a key names, or else its template with the variables resolved. */

@@ -60,6 +60,32 @@ class BondyImporterTest {
     }
 
     @Test
+    void translatesSubscriptionsToMappings() throws IOException {
+        Files.writeString(
+                folder.resolve("bridge.json"),
+                """
+                {"id": "main", "kind": "broker_bridge", "version": "v1.0", "subscriptions": [
+                  {"bridge": "bondy_kafka_bridge", "match": {"realm": "shop"},
+                   "action": {"value": {"bridge": "{{event}}"}, "key": null}}]}
+                """);
+
+        ImportResult result =
+                translate(
+                        """
+                        broker_bridge.kafka.enabled = on
+                        broker_bridge.config_file = $(platform_etc_dir)/bridge.json
+                        """);
+
+        assertThat(result.files.get("etc/bridges.json"))
+                .isEqualToIgnoringWhitespace(
+                        """
+                        {"id": "main", "mappings": [{"match": {"realm": "shop"},
+                          "action": {"value": {"bridge": "{{event}}"}, "key": null},
+                          "link": "kafka"}]}
+                        """);
+    }
+
+    @Test
     void failsInsteadOfAssumingAPermissiveDefault() {
         assertThatThrownBy(() -> translate("security.allow_anonymous_user = ${UNSET}"))
                 .hasMessageContaining("UNSET");

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class MappingOutlines {
     private static final List<String> SETTINGS =
-            List.of("bridge", "delivery", "queue", "dead_letters");
+            List.of("link", "delivery", "queue", "dead_letters");
 
     private final Map<String, MappingSpec> outlines = new HashMap<>();
 
@@ -61,7 +61,7 @@ final class MappingOutlines {
     private void update(String name, @Nullable Object document) {
         Map<String, Object> json = JsonValues.toMap(document);
         Map<String, Object> previous =
-                find(name).map(MappingSpec::json).orElse(Map.of("bridge", "unknown"));
+                find(name).map(MappingSpec::json).orElse(Map.of("link", "unknown"));
         Stream.of(json, previous)
                 .flatMap(settings -> read(name, json, settings).stream())
                 .findFirst()

@@ -273,7 +273,7 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
             if (source.hasFailed()) {
                 lagAtFailure = lag();
                 throw new ConnectorException(
-                        source.currentError().orElse("the source has stopped"), null);
+                        source.currentError().orElse("the consumer has stopped"), null);
             }
         }
         for (InboundPublisher publisher : publishers) {

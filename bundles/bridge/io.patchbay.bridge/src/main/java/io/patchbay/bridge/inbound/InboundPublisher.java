@@ -286,7 +286,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                 return publish();
             }
         } catch (RuntimeException | Error e) {
-            LOG.error("The publisher of an inbound mapping failed; reopening the source", e);
+            LOG.error("The publisher of an inbound mapping failed; reopening the consumer", e);
             pauseCause = "the publisher failed: " + e;
             hasFailed = true;
         }

@@ -518,7 +518,7 @@ public abstract class RunningMapping implements AutoCloseable {
         QueueDepth depth = queueDepth();
         var status = new LinkedHashMap<String, Object>();
         status.put("name", spec.name());
-        status.put("bridge", spec.link());
+        status.put("link", spec.link());
         MappingHealth health = health();
         status.put("state", health.state().toString());
         status.put("error", health.error());

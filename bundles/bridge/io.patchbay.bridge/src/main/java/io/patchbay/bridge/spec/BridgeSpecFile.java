@@ -10,27 +10,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A file of links and mappings. It uses Bondy's format ({@code {id, kind, version, meta,
- * subscriptions}}) with an additional {@code links} field.
- */
+/** A file of links and mappings. Mappings without a name are named after its {@code id}. */
 public record BridgeSpecFile(List<LinkSpec> links, List<MappingSpec> mappings) {
     public static final BridgeSpecFile EMPTY = new BridgeSpecFile(List.of(), List.of());
 
     /** Parses a file. Throws a {@link ConfigException} if it is well-formed but invalid. */
     public static BridgeSpecFile read(byte[] json) throws InvalidJsonException {
         ConfigReader file = ConfigReader.of("", Json.read(json));
-        file.rejectUnknownKeys(List.of("id", "kind", "version", "meta", "links", "subscriptions"));
+        file.rejectUnknownKeys(List.of("id", "meta", "links", "mappings"));
         String id = SpecNames.sanitize(file.getString("id", "bridges"));
-        file.getChoice("kind", "broker_bridge");
-        file.getChoice("version", "v1.0");
         file.getSection("meta");
         var links = new LinkedHashMap<String, LinkSpec>();
         for (ConfigReader link : file.get("links").optionalItems("an array of links")) {
             putUnique(links, link, LinkSpec.read(link, UnknownKeyPolicy.REJECT));
         }
         var mappings = new LinkedHashMap<String, MappingSpec>();
-        for (ConfigReader item : file.get("subscriptions").optionalItems("an array of mappings")) {
+        for (ConfigReader item : file.get("mappings").optionalItems("an array of mappings")) {
             Map<String, Object> fields = item.asMap();
             fields.putIfAbsent("name", id + "-" + (mappings.size() + 1));
             ConfigReader mapping =

@@ -21,7 +21,7 @@ public record LinkSpec(
     /** Parses {@code {name, connector, ...}}. All other fields are connector settings. */
     public static LinkSpec read(ConfigReader options, UnknownKeyPolicy unknownKeys) {
         String name = SpecNames.readName(options, NAME);
-        String connector = SpecNames.normalize(options.getString(CONNECTOR, name));
+        String connector = options.getString(CONNECTOR, name);
         Map<String, Object> settings = options.asMap();
         settings.remove(NAME);
         settings.remove(CONNECTOR);

@@ -28,7 +28,7 @@ import java.util.Optional;
  *
  * @param link the link name
  * @param match selects the events, or {@code null} for an inbound mapping
- * @param from the connector's source options, or {@code null} for an outbound mapping
+ * @param from the connector's options, or {@code null} for an outbound mapping
  * @param filter an expression that selects events or records, or {@code null} for all
  * @param action the templates that convert an event or record
  * @param json the original specification
@@ -76,7 +76,7 @@ public record MappingSpec(
     /** The JSON format of a mapping. */
     record Document(
             String name,
-            String bridge,
+            String link,
             Map<String, Object> meta,
             Optional<MatchSection> match,
             Optional<Map<String, Object>> from,
@@ -155,7 +155,7 @@ public record MappingSpec(
         boolean isAtLeastOnce = mapping.delivery == Guarantee.AT_LEAST_ONCE;
         return new MappingSpec(
                 SpecNames.readName(source, "name"),
-                SpecNames.normalize(mapping.bridge),
+                mapping.link,
                 mapping.match.map(MatchSection::toMatch).orElse(null),
                 mapping.from.orElse(null),
                 mapping.filter.orElse(null),

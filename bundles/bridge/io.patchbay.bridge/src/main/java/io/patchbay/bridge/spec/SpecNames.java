@@ -5,10 +5,9 @@ import io.patchbay.support.disk.DataCatalog;
 
 import java.util.regex.Pattern;
 
-/** Validates and normalizes link and mapping names, which are also used as directory names. */
+/** Validates link and mapping names, which are also used as directory names. */
 public final class SpecNames {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}");
-    private static final Pattern BONDY_BRIDGE_NAME = Pattern.compile("bondy_(.+)_bridge");
 
     private SpecNames() {}
 
@@ -18,15 +17,6 @@ public final class SpecNames {
             throw options.invalid(key, "up to 100 letters, digits and . _ -");
         }
         return name;
-    }
-
-    /**
-     * Converts a Bondy name such as {@code bondy_kafka_bridge} to a connector or link name. Returns
-     * other names unchanged.
-     */
-    public static String normalize(String name) {
-        var matcher = BONDY_BRIDGE_NAME.matcher(name);
-        return matcher.matches() ? matcher.group(1).replace('_', '.') : name;
     }
 
     /** Returns the name of the mapping in the ID of its data, such as {@code orders@7bf439fe}. */

@@ -23,14 +23,14 @@ class BridgeCompatibilityTest {
 
     private static final String OUTBOUND =
             """
-            {"name": "out", "bridge": "kafka",
+            {"name": "out", "link": "kafka",
              "match": {"realm": "shop", "topic": "sensors.", "options": {"match": "prefix"}},
              "action": {"topic": "events", "key": "{{event.topic}}"}}
             """;
 
     private static final String INBOUND =
             """
-            {"name": "in", "bridge": "kafka", "from": {"topics": "commands", "encoding": "json"},
+            {"name": "in", "link": "kafka", "from": {"topics": "commands", "encoding": "json"},
              "action": {"type": "wamp_publish", "realm": "shop", "topic": "commands"}}
             """;
 

@@ -39,7 +39,7 @@ class InboundConverterTest {
                         Map.of(
                                 "name",
                                 "test",
-                                "bridge",
+                                "link",
                                 "mqtt",
                                 "from",
                                 Map.of("topics", "#"),

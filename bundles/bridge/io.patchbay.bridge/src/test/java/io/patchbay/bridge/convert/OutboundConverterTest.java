@@ -50,7 +50,7 @@ class OutboundConverterTest {
             throws InvalidExpressionException {
         var json = new HashMap<String, Object>();
         json.put("name", "test");
-        json.put("bridge", "bondy_kafka_bridge");
+        json.put("link", "kafka");
         json.put("match", Map.of("realm", "com.example", "topic", "com.example.order.paid"));
         json.put("filter", filter);
         json.put("action", action);

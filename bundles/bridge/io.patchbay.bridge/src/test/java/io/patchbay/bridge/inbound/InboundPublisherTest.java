@@ -81,7 +81,7 @@ class InboundPublisherTest {
                         Map.of(
                                 "name",
                                 "test",
-                                "bridge",
+                                "link",
                                 "test",
                                 "from",
                                 Map.of("topics", "#"),

@@ -123,7 +123,7 @@ class OutboxDispatcherTest {
                         Map.of(
                                 "name",
                                 "test",
-                                "bridge",
+                                "link",
                                 "test",
                                 "match",
                                 Map.of("realm", "realm1", "topic", "com.example.topic"),

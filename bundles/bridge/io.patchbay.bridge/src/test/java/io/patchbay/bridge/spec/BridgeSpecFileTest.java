@@ -25,14 +25,14 @@ class BridgeSpecFileTest {
     }
 
     @Test
-    void parsesBondyFile() throws InvalidJsonException {
+    void parsesMappingsWithDefaults() throws InvalidJsonException {
         BridgeSpecFile file =
                 read(
                         """
-                        {'id': 'com.example/main', 'kind': 'broker_bridge', 'version': 'v1.0',
+                        {'id': 'com.example/main',
                          'meta': {'owner': 'joe'},
-                         'subscriptions': [{
-                           'bridge': 'bondy_kafka_bridge',
+                         'mappings': [{
+                           'link': 'kafka',
                            'meta': {},
                            'match': {'realm': 'com.example', 'topic': 'com.example.',
                              'options': {'match': 'prefix'}},
@@ -72,17 +72,17 @@ class BridgeSpecFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{'kind': 'realm'}|/kind is \"realm\", expected one of broker_bridge",
-                "{'subscription': []}|/subscription is an unknown key",
+                "{'subscriptions': []}|/subscriptions is an unknown key",
+                "{'mappings': [{'bridge': 'x', 'from': {}}]}|/mappings/0/bridge is an unknown key",
                 "{'links': [{'name': 'a'}, {'name': 'a'}]}|/links/1/name is \"a\", expected a unique",
-                "{'subscriptions': [{'bridge': 'x'}]}|/subscriptions/0/match is missing",
-                "{'subscriptions': [{'name': 'a/b', 'bridge': 'x', 'from': {}}]}|name is \"a/b\"",
-                "{'subscriptions': [{'queue': {'when_full': 'x'}}]}|/queue/when_full is \"x\"",
-                "{'subscriptions': [{'match': {'options': {'mach': 'prefix'}}}]}|/options/mach is",
-                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'shrads': 2}]}|key is \"shards\"",
-                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'queue': {'max_age': 3600}}]}|max_age is 3600, expected a duration",
-                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'retry': {'min': '2s', 'max': '1s'}}]}|expected at most 'max'",
-                "{'subscriptions': [|line 1, column"
+                "{'mappings': [{'link': 'x'}]}|/mappings/0/match is missing",
+                "{'mappings': [{'name': 'a/b', 'link': 'x', 'from': {}}]}|name is \"a/b\"",
+                "{'mappings': [{'queue': {'when_full': 'x'}}]}|/queue/when_full is \"x\"",
+                "{'mappings': [{'match': {'options': {'mach': 'prefix'}}}]}|/options/mach is",
+                "{'mappings': [{'link': 'x', 'from': {}, 'shrads': 2}]}|key is \"shards\"",
+                "{'mappings': [{'link': 'x', 'from': {}, 'queue': {'max_age': 3600}}]}|max_age is 3600, expected a duration",
+                "{'mappings': [{'link': 'x', 'from': {}, 'retry': {'min': '2s', 'max': '1s'}}]}|expected at most 'max'",
+                "{'mappings': [|line 1, column"
             })
     void identifiesInvalidField(String json, String expectedMessage) {
         assertThatThrownBy(() -> read(json))
@@ -97,7 +97,7 @@ class BridgeSpecFileTest {
                         Map.of(
                                 "name",
                                 "a",
-                                "bridge",
+                                "link",
                                 "x",
                                 "from",
                                 Map.of(),

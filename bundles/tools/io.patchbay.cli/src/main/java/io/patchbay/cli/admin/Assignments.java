@@ -63,11 +63,11 @@ final class Assignments {
             return declaresText(connector, "link", key);
         }
         String option = key.replaceFirst("^(from|action\\.options)\\.", "");
-        if (!option.equals(key) && document.get("bridge") instanceof String name) {
+        if (!option.equals(key) && document.get("link") instanceof String name) {
             Object link = client.get("/bridge_links/" + PercentEncoding.encode(name));
             return declaresText(
                     Values.text(link, "connector"),
-                    key.startsWith("from.") ? "source" : "sink",
+                    key.startsWith("from.") ? "inbound" : "outbound",
                     option);
         }
         return false;

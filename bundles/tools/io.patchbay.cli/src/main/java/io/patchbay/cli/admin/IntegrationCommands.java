@@ -135,7 +135,7 @@ public final class IntegrationCommands {
                                                                         "bondy.bridge.status")))
                                 .columns(
                                         "name",
-                                        "link=bridge",
+                                        "link",
                                         "state",
                                         "delivered",
                                         "queued",
@@ -151,7 +151,7 @@ public final class IntegrationCommands {
                                 .details(
                                         "Create the link first with 'patchbay bridge link add'. See docs/reference/bridges.md for all fields.")
                                 .namedBy("name", "NAME", "Name of the mapping")
-                                .field("bridge", Option.of("--link", "LINK", "Name of the link."))
+                                .field("link", Option.of("--link", "LINK", "Name of the link."))
                                 .field("match.topic", TOPIC)
                                 .field(
                                         "match.options.match",
@@ -170,7 +170,7 @@ public final class IntegrationCommands {
                                         Option.of(
                                                 "--to",
                                                 "TOPIC",
-                                                "Destination topic. Default: derived from the source topic."))
+                                                "Destination topic. Default: derived from the original topic."))
                                 .inRealm()
                                 .document()
                                 .body(IntegrationCommands::completeMapping)
@@ -262,7 +262,7 @@ public final class IntegrationCommands {
      * Fails if the link does not exist. The router would accept the mapping and wait for the link.
      */
     private static @Nullable Object addMapping(AdminRequest.Call call) throws IOException {
-        if (JsonValues.get(call.body(), "bridge") instanceof String link) {
+        if (JsonValues.get(call.body(), "link") instanceof String link) {
             try {
                 call.client().get("/bridge_links/" + PercentEncoding.encode(link));
             } catch (CommandException e) {

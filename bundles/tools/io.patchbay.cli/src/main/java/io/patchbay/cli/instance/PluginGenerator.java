@@ -25,7 +25,7 @@ import javax.lang.model.SourceVersion;
  */
 public final class PluginGenerator {
     private static final String KINDS =
-            "connector, sink, source, auth, serializer, interceptor or service";
+            "connector, outbound, inbound, auth, serializer, interceptor or service";
     private static final Option KIND = Option.parameter("KIND", KINDS + ".");
     private static final Option PLUGIN_NAME =
             Option.parameter(
@@ -54,7 +54,7 @@ public final class PluginGenerator {
      * the class of the other direction only for its tests.
      */
     private static final Map<String, String> TEST_HELPERS =
-            Map.of("sink", "SpoolSource.java", "source", "SpoolSink.java");
+            Map.of("outbound", "SpoolSource.java", "inbound", "SpoolSink.java");
 
     private PluginGenerator() {}
 

@@ -42,7 +42,7 @@ class PluginGeneratorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"sink, SpoolSink, SpoolSource", "source, SpoolSource, SpoolSink"})
+    @CsvSource({"outbound, SpoolSink, SpoolSource", "inbound, SpoolSource, SpoolSink"})
     void generatesOneDirection(String kind, String present, String absent) throws IOException {
         PluginGenerator.generate(kind, "db", SOURCE_ROOT, directory);
 
@@ -56,7 +56,7 @@ class PluginGeneratorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "transport, quic, 'expected connector, sink, source, auth, serializer, interceptor or service'",
+        "transport, quic, 'expected connector, outbound, inbound, auth, serializer, interceptor or service'",
         "connector, Nats, lower-case",
         "connector, 0mq, lower-case",
         "connector, ../nats, lower-case",

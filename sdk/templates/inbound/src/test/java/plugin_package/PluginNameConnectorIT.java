@@ -22,8 +22,8 @@ class PluginNameConnectorIT {
                             "bridges.json",
                             """
                             { "links": [{ "name": "files", "connector": "plugin-name", "directory": "%s" }],
-                              "subscriptions": [
-                                { "name": "orders", "bridge": "files",
+                              "mappings": [
+                                { "name": "orders", "link": "files",
                                   "from": { "topic": "orders", "encoding": "string" },
                                   "action": { "type": "wamp_publish", "realm": "realm1" } }] }
                             """
