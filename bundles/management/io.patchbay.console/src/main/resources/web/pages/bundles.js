@@ -12,14 +12,14 @@ const LEVELS = { active: 'success', waiting: 'warning', trial: 'warning', failed
 const STEP_LEVELS = { changing: 'warning', restoring: 'warning', done: 'success', 'not restored': 'danger' };
 const DEPLOYMENT_HINT = 'This needs "api.enabled" in io.patchbay.deployer.cfg and the permission patchbay.deploy.';
 
-const isDeployed = (bundle) => bundle.source?.startsWith('deploy/');
+const isDeployed = (bundle) => bundle.location?.startsWith('deploy/');
 const isInstalled = (bundle) => ['active', 'waiting', 'failed', 'standby'].includes(bundle.state);
 const isProblem = (bundle) => !['active', 'superseded'].includes(bundle.state);
 const nodeBadges = ({ nodes }) => html`<span class="node-badges">${badges(nodes)}</span>`;
 
 /** Sorts problems first, then the jars in deploy/, and the platform last. */
 function byRelevance(a, b) {
-  const rank = (bundle) => [isProblem(bundle), isDeployed(bundle), bundle.source !== 'platform', true].indexOf(true);
+  const rank = (bundle) => [isProblem(bundle), isDeployed(bundle), bundle.location !== 'platform', true].indexOf(true);
   return rank(a) - rank(b) || a.name.localeCompare(b.name) || isInstalled(b) - isInstalled(a);
 }
 
@@ -107,17 +107,17 @@ function remove({ name }, bundles) {
 
 const BUNDLES = {
   noun: 'bundle',
-  key: (bundle) => `${bundle.name} ${bundle.source} ${bundle.sha256} ${bundle.version} ${bundle.state} ${bundle.reason}`,
+  key: (bundle) => `${bundle.name} ${bundle.location} ${bundle.sha256} ${bundle.version} ${bundle.state} ${bundle.reason}`,
   text: (bundle) => `${bundle.name} ${bundle.state} ${bundle.provides ?? ''} ${bundle.nodes}`,
   columns: [
-    { title: 'Bundle', cell: (bundle) => wrapped(withNote(html`<strong>${bundle.name}</strong>`, bundle.source)) },
+    { title: 'Bundle', cell: (bundle) => wrapped(withNote(html`<strong>${bundle.name}</strong>`, bundle.location)) },
     { title: 'Version', cell: (bundle) => mono(bundle.version ?? '–') },
     { title: 'State', cell: (bundle) =>
       wrapped(withNote(status(bundle.state, LEVELS[bundle.state] ?? 'secondary'), failureReason(bundle))) },
     { title: 'Nodes', cell: nodeBadges },
     { title: 'Provides', cell: (bundle) => badges(bundle.provides) },
   ],
-  empty: emptyState('box-seam', 'No bundles'),
+  empty: emptyState('box-seam', 'No plug-ins', 'Upload a jar, or copy it to deploy/.'),
 };
 
 /** A removal deletes all jars of a bundle, so the row of a spare jar does not offer it. */
@@ -133,13 +133,21 @@ export const bundlesPage = {
   id: 'bundles',
   title: 'Bundles',
   icon: 'box-seam',
-  description: 'The code that runs on each node. Problems are listed first.',
+  description: 'Your plug-ins, and the bundles of the platform that have a problem.',
   open() {
-    const bundles = new Resource(async () => (await listByNode('/bundles', BUNDLES.key)).sort(byRelevance));
+    let showsAll = false;
+    const bundles = new Resource(async () => (await listByNode('/bundles', BUNDLES.key))
+      .filter((bundle) => showsAll || isDeployed(bundle) || isProblem(bundle)).sort(byRelevance));
+    const toggle = () => {
+      showsAll = !showsAll;
+      bundles.load();
+    };
     return {
       resources: [bundles],
       isLive: true,
-      actions: () => button('Upload bundle', 'upload', upload),
+      actions: () => html`
+        <button type="button" class="btn btn-default" @click=${toggle}>${showsAll ? 'Hide' : 'Show'} platform bundles</button>
+        ${button('Upload bundle', 'upload', upload)}`,
       view: filteredTable(bundles, { ...BUNDLES, actions: (bundle) => bundleActions(bundle, bundles.data) }),
     };
   },

@@ -321,7 +321,8 @@ class CliIT {
 
         assertThat(cli.run("feature install mqtt")).contains("installed: mqtt");
 
-        assertThat(cli.run("bundle list")).containsPattern("io.patchbay.bridge.mqtt\t\\S+\tactive");
+        assertThat(cli.run("bundle list --all"))
+                .containsPattern("io.patchbay.bridge.mqtt\t\\S+\tactive");
         assertThat(cli.withInput("not a jar").expect(4, "bundle install -").err())
                 .contains("api.enabled");
     }

@@ -106,7 +106,7 @@ record BundleStatus(
         json.put("version", version);
         json.put("state", label(state));
         json.put("reason", reason);
-        json.put("source", source);
+        json.put("location", source);
         json.put("sha256", checksum);
         json.put("provides", provides);
         json.put("components", components.stream().map(BundleStatus::toJson).toList());

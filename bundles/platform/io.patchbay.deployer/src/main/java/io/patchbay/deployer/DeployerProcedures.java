@@ -63,7 +63,7 @@ record DeployerProcedures(Deployer deployer, BooleanSupplier isApiEnabled)
     private static final Schema BUNDLES =
             object("Bundle")
                     .required(STRING, "name", "state")
-                    .optional(STRING, "version", "reason", "source", "sha256")
+                    .optional(STRING, "version", "reason", "location", "sha256")
                     .optional(STRING.list(), "provides")
                     .optional(COMPONENT.list(), "components")
                     .list();

@@ -78,7 +78,7 @@ final class DeploymentLog {
         LOG.error("Rejected deploy/{}: {}", file, reason);
         record(
                 Outcome.REJECTED,
-                Map.of("name", file, "source", "deploy/" + file, "reason", reason));
+                Map.of("name", file, "location", "deploy/" + file, "reason", reason));
     }
 
     void rejected(BundleJar jar, String reason, @Nullable Throwable cause) {
@@ -101,7 +101,7 @@ final class DeploymentLog {
         var details = new LinkedHashMap<String, Object>();
         details.put("name", jar.name());
         details.put("version", jar.version().toString());
-        details.put("source", jar.source());
+        details.put("location", jar.source());
         details.put("sha256", jar.checksum());
         return details;
     }

@@ -203,6 +203,23 @@ class AdminCommandsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"bundle list, broken own", "bundle list --all, broken core own"})
+    void listsWorkingPlatformBundlesOnlyOnRequest(String line, String names) {
+        String bundles =
+                """
+                [{"name": "core", "state": "active", "location": "platform"},
+                 {"name": "broken", "state": "failed", "location": "platform"},
+                 {"name": "own", "state": "active", "location": "deploy/own.jar"}]
+                """;
+        responses.add(new Response(200, bundles));
+
+        assertThat(execute(line)).isZero();
+
+        assertThat(output.toString().lines().map(row -> row.split("\t", 2)[0]))
+                .containsExactly(names.split(" "));
+    }
+
+    @ParameterizedTest
     @CsvSource({"user list, true", "bridge add in --link w --from x, false"})
     void suggestsAnotherRealmOnlyIfTheRequestAddressesOne(String line, boolean hasHint) {
         if (!hasHint) {

@@ -332,7 +332,7 @@ public class TestRouter
     }
 
     /**
-     * Checks the lines of {@code bundle list}: name, version, state, source, node and reason.
+     * Checks the lines of {@code bundle list}: name, version, state, location, node and reason.
      *
      * @throws AssertionError if a plug-in will not start
      */

@@ -229,7 +229,10 @@ class ConsoleIT {
                 .click("Install mqtt")
                 .click("Install feature")
                 .await("driver.find('button', 'Uninstall mqtt')");
-        user.visit("Bundles").sees("BridgeConnector:mqtt");
+        user.visit("Bundles")
+                .sees("No plug-ins")
+                .click("Show platform bundles")
+                .sees("BridgeConnector:mqtt");
 
         Files.writeString(folder.resolve("first/deploy/broken.jar"), "not a jar");
 

@@ -43,7 +43,7 @@ public record ComponentInspector(ServiceComponentRuntime runtime) {
     /**
      * One instance of a component.
      *
-     * @param reason why it is not active, or an empty string
+     * @param reason why it is waiting or has failed, or an empty string
      */
     public record Component(String name, State state, String reason) {
         @Override
@@ -128,8 +128,7 @@ public record ComponentInspector(ServiceComponentRuntime runtime) {
     }
 
     private static Component unconfigured(ComponentDescriptionDTO description) {
-        String pids = String.join(", ", description.configurationPid);
-        return new Component(description.name, State.UNCONFIGURED, "no configuration for " + pids);
+        return new Component(description.name, State.UNCONFIGURED, "");
     }
 
     /** Declarative Services reports a failure only as the text of its stack trace. */

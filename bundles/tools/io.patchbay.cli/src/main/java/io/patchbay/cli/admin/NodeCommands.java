@@ -32,6 +32,8 @@ public final class NodeCommands {
             "Requires api.enabled = true in etc/io.patchbay.deployer.cfg; see docs/guides/deployment.md.";
 
     private static final Option JAR = Option.parameter("JAR", "Bundle file.");
+    private static final Option ALL_BUNDLES =
+            Option.flag("--all", "Also list the bundles of the platform.");
 
     private NodeCommands() {}
 
@@ -163,8 +165,7 @@ public final class NodeCommands {
     }
 
     public static Command bundle() {
-
-        Table states = Table.of("name", "version", "state", "source", "reason");
+        Table states = Table.of("name", "version", "state", "location", "reason");
         AdminRequest.Renderer renderer =
                 (invocation, result) -> states.print(invocation, JsonValues.asArray(result));
         return group(
@@ -173,14 +174,12 @@ public final class NodeCommands {
                 get(
                                 "list",
                                 "/bundles",
-                                "List the bundles with their state and the reason for a failure.")
+                                "List the plug-ins in deploy/, and other bundles that have a problem.")
+                        .example("", "--all")
                         .onAllNodes()
-                        .exchange(
-                                call ->
-                                        Nodes.grouped(
-                                                call, "name", "version", "sha256", "state",
-                                                "source", "reason"))
-                        .columns("name", "version", "state", "source", "node", "reason"),
+                        .options(ALL_BUNDLES)
+                        .exchange(NodeCommands::bundles)
+                        .columns("name", "version", "state", "location", "node", "reason"),
                 get("get", BUNDLE, "Print the versions and components of a bundle.")
                         .onAllNodes()
                         .example("io.patchbay.core"),
@@ -205,6 +204,21 @@ public final class NodeCommands {
                         .details("Fails if there are any, or if a node is unreachable.")
                         .exchange(NodeCommands::differences)
                         .columns("name", "nodes"));
+    }
+
+    private static Object bundles(AdminRequest.Call call) throws IOException {
+        boolean showsAll = call.invocation().has(ALL_BUNDLES);
+        return Nodes.grouped(call, "name", "version", "sha256", "state", "location", "reason").stream()
+                .filter(bundle -> showsAll || isDeployed(bundle) || hasProblem(bundle))
+                .toList();
+    }
+
+    private static boolean isDeployed(Object bundle) {
+        return Values.text(bundle, "location").startsWith("deploy/");
+    }
+
+    private static boolean hasProblem(Object bundle) {
+        return !Values.text(bundle, "state").matches("active|superseded");
     }
 
     private static @Nullable Object differences(AdminRequest.Call call) throws IOException {

@@ -39,9 +39,9 @@ public final class ConfigCommands {
                                 invocation ->
                                         Finding.report(
                                                 invocation, configuration(invocation).check())),
-                Command.of("show", "Print the effective value and the source of every setting.")
+                Command.of("show", "Print the effective value and the origin of every setting.")
                         .details(
-                                "The source is the default, the file, or a variable of this command's environment. Secrets are redacted.")
+                                "The origin is the default, the file, or a variable of this command's environment. Secrets are redacted.")
                         .example("port", "--changed")
                         .options(FILTER, CHANGED, LocalInstance.NODE, Option.JSON)
                         .runs(ConfigCommands::show));
@@ -63,14 +63,14 @@ public final class ConfigCommands {
                         && !(isDefault && invocation.has(CHANGED))) {
                     var row =
                             new TreeMap<>(
-                                    Map.of("file", component.name(), "key", key, "source", source));
+                                    Map.of("file", component.name(), "key", key, "origin", source));
                     String value = entry.getValue().value();
                     row.put("value", isDefault ? value : redact(component.pid(), key, value));
                     rows.add(row);
                 }
             }
         }
-        Table.of("file", "key", "source", "value").print(invocation, rows);
+        Table.of("file", "key", "origin", "value").print(invocation, rows);
     }
 
     /**
