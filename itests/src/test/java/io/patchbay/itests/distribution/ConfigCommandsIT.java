@@ -83,9 +83,9 @@ class ConfigCommandsIT {
     }
 
     @Test
-    void showsSourceOfEachValueAndRedactsSecrets() throws Exception {
+    void showsOriginOfEachValueAndRedactsSecrets() throws Exception {
         Files.writeString(instance.etc("io.patchbay.bridge.cfg"), "link.mqtt.password = hidden");
-        Files.writeString(instance.etc("io.patchbay.http-public.cfg"), "header.server = shop");
+        Files.writeString(instance.etc("io.patchbay.http-public.cfg"), "allowed.hosts = shop");
 
         assertThat(cli.withEnv("PATCHBAY_ADMIN_PORT", "9000").run("config show").lines())
                 .contains(
@@ -93,7 +93,7 @@ class ConfigCommandsIT {
                         "io.patchbay.http-admin.cfg\tconnections.max\tfile\t1000",
                         "io.patchbay.http-admin.cfg\ttls.protocols\tdefault\tTLSv1.3,TLSv1.2",
                         "io.patchbay.bridge.cfg\tlink.mqtt.password\tfile\t***",
-                        "io.patchbay.http-public.cfg\theader.server\tfile\tshop",
+                        "io.patchbay.http-public.cfg\tallowed.hosts\tfile\tshop",
                         "features.properties\tmqtt\tdefault\tfalse");
     }
 

@@ -36,6 +36,8 @@ import java.util.Optional;
  * authorizers. Thread-safe.
  */
 final class AuthenticationServices implements LoginAttemptFactory, AutoCloseable {
+    private static final int MAX_CACHED_PASSWORDS = 1000;
+
     private static final Logger LOG = LoggerFactory.getLogger(AuthenticationServices.class);
     private static final RecordId DUMMY_KEY_ID = RecordId.internal("decoys");
     private static final int DUMMY_KEY_BYTES = 32;
@@ -97,7 +99,7 @@ final class AuthenticationServices implements LoginAttemptFactory, AutoCloseable
     }
 
     private LoginService createLoginService(SecuritySettings settings) {
-        var cache = new VerifiedPasswordCache(settings.passwordCache(), System::nanoTime);
+        var cache = new VerifiedPasswordCache(MAX_CACHED_PASSWORDS, System::nanoTime);
         var hashExecutor = new PasswordHashExecutor(settings.passwordHashing(), cache);
         var hasher = new RealmPasswordHasher(hashExecutor);
         return new LoginService(

@@ -10,7 +10,6 @@ import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.password.PasswordHashExecutor;
-import io.patchbay.security.password.VerifiedPasswordCache;
 import io.patchbay.support.reload.FileReloader;
 
 import java.nio.file.Files;
@@ -33,7 +32,6 @@ record SecuritySettings(
                                 + " password is generated and written to `data/admin-password`.")
                 Optional<Path> adminPasswordFile,
         PasswordHashExecutor.Limits passwordHashing,
-        VerifiedPasswordCache.Limits passwordCache,
         LoginService.ThrottleSettings loginThrottle,
         AuthProcedureClient.Limits dynamicAuth,
         DynamicAuthorizer.CacheSettings authorizerCache)

@@ -33,6 +33,7 @@ import java.util.function.Supplier;
  * stream. The methods are thread-safe, and the state is confined to one event loop.
  */
 final class McpSession {
+    private static final int MAX_RUNNING_REQUESTS = 32;
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
     /** Keeps the sessions that clients have abandoned from filling the realm's session quotas. */
@@ -180,7 +181,7 @@ final class McpSession {
             long bytes,
             HttpRequest http,
             Credentials credentials) {
-        if (running.size() >= context.settings().maxRequests()) {
+        if (running.size() >= MAX_RUNNING_REQUESTS) {
             throw new HttpRejection(429, "the session has too many running requests");
         }
         if (running.containsKey(key)) {

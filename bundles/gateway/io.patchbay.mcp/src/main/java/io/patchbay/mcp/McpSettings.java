@@ -56,13 +56,7 @@ record McpSettings(
                 int maxUserSessions,
         @Setting(key = "session.idle.timeout", byDefault = "30m", min = "1s")
                 @Description("Time after which a session without a request or open stream ends.")
-                Duration idleTimeout,
-        @Setting(key = "session.requests.max", byDefault = "32", min = "1")
-                @Description("Concurrent requests of one session.")
-                int maxRequests,
-        @Setting(key = "session.subscriptions.max", byDefault = "100", min = "1")
-                @Description("Resource subscriptions of one session.")
-                int maxSubscriptions) {
+                Duration idleTimeout) {
 
     McpSettings {
         require(

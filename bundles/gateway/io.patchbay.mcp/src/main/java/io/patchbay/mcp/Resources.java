@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Confined to the session's loop.
  */
 final class Resources {
+    private static final int MAX_SUBSCRIPTIONS = 100;
     private static final Dict WITH_RETAINED = Dict.of("get_retained", true);
     private static final Mono<Map<String, Object>> EMPTY_RESULT = Mono.just(Map.of());
 
@@ -183,7 +184,7 @@ final class Resources {
         }
         Subscription subscription = subscriptions.get(topic.uri());
         if (subscription == null) {
-            if (subscriptions.size() >= context.settings().maxSubscriptions()) {
+            if (subscriptions.size() >= MAX_SUBSCRIPTIONS) {
                 throw internalError("the session has too many subscriptions");
             }
             subscription = new Subscription(topic.uri(), uri);

@@ -60,7 +60,7 @@ record StaticRoute(
         boolean endsWithSlash = request.path().endsWith("/");
         String name = request.path().substring(settings.prefix().length()).replaceFirst("^/", "");
         if (endsWithSlash) {
-            name += settings.indexFile().orElse("");
+            name += "index.html";
         }
         Optional<StaticFile> file = root.find(name);
         if (file.isPresent() && file.get().attributes().isRegularFile()) {

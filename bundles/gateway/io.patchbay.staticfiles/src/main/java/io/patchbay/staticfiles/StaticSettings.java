@@ -21,9 +21,6 @@ record StaticSettings(
                 String listener,
         @Setting(key = "path", byDefault = "/") @Description("URL path of the directory.")
                 String path,
-        @Setting(key = "index.file", byDefault = "index.html")
-                @Description("File that is served for a directory.")
-                Optional<String> indexFile,
         @Setting(key = "fallback.file")
                 @Description(
                         "File that is served instead of a 404 response, for single-page"

@@ -76,7 +76,6 @@ final class BondyListeners {
         copyDuration(prefix + "idle_timeout", settings, "idle.timeout");
         copyDuration(prefix + "request_timeout", settings, "request.timeout");
         copy(prefix + "max_headers", settings, "headers.max");
-        copy(prefix + "max_keepalive", settings, "requests.max");
         conf.bytes(prefix + "max_request_line_length")
                 .ifPresent(value -> settings.put("url.limit", value + "B"));
         copy(prefix + "security_headers.frame_options", settings, "header.x.frame.options");
@@ -141,7 +140,7 @@ final class BondyListeners {
         webSocket.put("compression", conf.isOn("wamp.websocket.compression_enabled", false));
         conf.bytes("wamp.websocket.max_frame_size")
                 .filter(value -> value > 0)
-                .ifPresent(value -> webSocket.put("frame.limit", value + "B"));
+                .ifPresent(value -> webSocket.put("message.limit", value + "B"));
         copyDuration(
                 "wamp.longpoll.poll_timeout",
                 result.settings("transport.longpoll-" + listener),

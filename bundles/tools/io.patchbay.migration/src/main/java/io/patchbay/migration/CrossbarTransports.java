@@ -395,7 +395,6 @@ final class CrossbarTransports {
         settings.put("compression", compression.has("deflate"));
         int messageLimit = sizeLimit(options, "max_message_size", DEFAULT_MESSAGE_LIMIT);
         settings.put("message.limit", messageLimit + "B");
-        settings.put("frame.limit", sizeLimit(options, "max_frame_size", messageLimit) + "B");
         return settings;
     }
 

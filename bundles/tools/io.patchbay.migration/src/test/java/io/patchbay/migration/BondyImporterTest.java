@@ -44,7 +44,7 @@ class BondyImporterTest {
         assertThat(result.settings("transport.rawsocket-default"))
                 .containsEntry("host", "10.0.0.1");
         assertThat(result.settings("transport.websocket-public"))
-                .containsEntry("frame.limit", "2097152B")
+                .containsEntry("message.limit", "2097152B")
                 .containsEntry("origins", "https://shop.example");
         assertThat(result.settings("core")).containsEntry("call.timeout", "90s");
         assertThat(result.settings("auth.oauth2")).containsEntry("oauth2.access.lifetime", "300s");

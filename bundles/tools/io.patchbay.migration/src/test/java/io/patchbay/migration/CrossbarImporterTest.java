@@ -118,7 +118,7 @@ class CrossbarImporterTest {
         assertThat(result.settings("transport.websocket-2"))
                 .containsEntry("ping.interval", "5s")
                 .containsEntry("ping.timeout", "24d")
-                .containsEntry("frame.limit", "20000000B")
+                .containsEntry("message.limit", "20000000B")
                 .containsEntry("compression", true);
         assertThat(result.settings("http-public"))
                 .containsEntry("allowed.hosts", "*")

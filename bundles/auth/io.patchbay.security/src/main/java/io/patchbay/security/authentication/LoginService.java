@@ -44,25 +44,16 @@ public final class LoginService implements LoginAttemptFactory {
                     @Description(
                             "Number of failed logins as one authid from one address before it"
                                     + " is throttled. 0 means no limit.")
-                    int maxFailuresPerAuthid,
-            @Setting(key = "login.throttle.delay.max", byDefault = "1m", min = "1s", max = "115d")
-                    @Description("Maximum login throttling delay.")
-                    Duration maxDelay,
-            @Setting(
-                            key = "login.throttle.entries.max",
-                            byDefault = "50000",
-                            min = "1",
-                            max = "10000000")
-                    @Description(
-                            "Maximum number of addresses, and of authids, that are tracked for"
-                                    + " throttling. The least recently used are evicted first. Each unit"
-                                    + " allows up to 400 bytes.")
-                    int maxEntries) {
-        public static final ThrottleSettings DEFAULT =
-                new ThrottleSettings(20, 5, Duration.ofMinutes(1), 50_000);
+                    int maxFailuresPerAuthid) {
+        public static final ThrottleSettings DEFAULT = new ThrottleSettings(20, 5);
+
+        private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+
+        /** The number of addresses, and of authids, to track. One of each takes up to 400 bytes. */
+        static final int MAX_ENTRIES = 50_000;
 
         BackoffThrottle newThrottle(int threshold, LongSupplier nanoTime) {
-            return new BackoffThrottle(threshold, maxDelay, maxEntries, nanoTime);
+            return new BackoffThrottle(threshold, MAX_DELAY, MAX_ENTRIES, nanoTime);
         }
     }
 

@@ -46,7 +46,8 @@ public final class LoginThrottle {
         authidGate = new AttemptGate(authidFailures);
         successfulLogins =
                 Collections.synchronizedSet(
-                        Collections.newSetFromMap(new LruMap<>(settings::maxEntries)));
+                        Collections.newSetFromMap(
+                                new LruMap<>(() -> LoginService.ThrottleSettings.MAX_ENTRIES)));
     }
 
     /**

@@ -46,8 +46,8 @@ public final class DynamicAuthorizer {
     /**
      * Keeps the cache, at about 1.5 KiB per entry with a long URI, within its share of the heap.
      */
-    private static final int MAX_ENTRIES_IN_HEAP =
-            Math.clamp(MemoryPolicy.AUTHORIZER_CACHE.bytes() / 1536, 2000, Integer.MAX_VALUE);
+    private static final int MAX_CACHE_ENTRIES =
+            Math.clamp(MemoryPolicy.AUTHORIZER_CACHE.bytes() / 1536, 2000, 100_000);
 
     private static final Set<Action> ACTIONS =
             EnumSet.of(Action.CALL, Action.PUBLISH, Action.REGISTER, Action.SUBSCRIBE);
@@ -58,22 +58,12 @@ public final class DynamicAuthorizer {
     private final Map<CacheKey, CacheEntry> cache;
     private volatile CacheSettings cacheSettings;
 
-    /** The limits of the decision cache. */
+    /** The settings of the decision cache. */
     public record CacheSettings(
-            @Setting(
-                            key = "authorizer.cache.max",
-                            byDefault = "100000",
-                            min = "1",
-                            max = "10000000")
-                    @Description(
-                            "Maximum number of cached decisions of dynamic authorizers. A small"
-                                    + " heap lowers the limit.")
-                    int maxEntries,
             @Setting(key = "authorizer.cache.ttl", byDefault = "1m", max = "115d")
                     @Description("Time to live of cached dynamic authorization decisions.")
                     Duration ttl) {
-        public static final CacheSettings DEFAULT =
-                new CacheSettings(100_000, Duration.ofMinutes(1));
+        public static final CacheSettings DEFAULT = new CacheSettings(Duration.ofMinutes(1));
     }
 
     /**
@@ -94,13 +84,7 @@ public final class DynamicAuthorizer {
         this.cacheSettings = cacheSettings;
         this.nanoTime = nanoTime;
 
-        this.cache =
-                Collections.synchronizedMap(
-                        new LruMap<>(
-                                () ->
-                                        Math.min(
-                                                this.cacheSettings.maxEntries(),
-                                                MAX_ENTRIES_IN_HEAP)));
+        this.cache = Collections.synchronizedMap(new LruMap<>(() -> MAX_CACHE_ENTRIES));
     }
 
     public void setCacheSettings(CacheSettings newSettings) {

@@ -52,9 +52,7 @@ public final class PasswordHashExecutor implements AutoCloseable {
 
     /** Creates an executor without a verification cache. */
     public PasswordHashExecutor(Limits limits) {
-        this(
-                limits,
-                new VerifiedPasswordCache(VerifiedPasswordCache.Limits.DISABLED, System::nanoTime));
+        this(limits, new VerifiedPasswordCache(0, System::nanoTime));
     }
 
     public PasswordHashExecutor(Limits limits, VerifiedPasswordCache cache) {

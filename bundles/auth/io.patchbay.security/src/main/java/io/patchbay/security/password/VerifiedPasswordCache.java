@@ -3,8 +3,6 @@ package io.patchbay.security.password;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 
-import io.patchbay.api.config.Description;
-import io.patchbay.api.config.Setting;
 import io.patchbay.json.Json;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.crypto.RandomSecrets;
@@ -23,48 +21,29 @@ import javax.crypto.Mac;
  */
 public final class VerifiedPasswordCache {
     private static final int KEY_BYTES = 32;
+    private static final Duration TTL = Duration.ofSeconds(30);
 
-    private final Limits limits;
     private final byte[] key = RandomSecrets.bytes(KEY_BYTES);
     private final Cache<ByteBuffer, Boolean> verified;
 
-    /** The limits of the cache. */
-    public record Limits(
-            @Setting(key = "passwords.cache.max", byDefault = "1000", max = "100000")
-                    @Description(
-                            "Maximum number of cached successful password verifications. The"
-                                    + " cache holds MACs under a per-process key, not passwords. 0"
-                                    + " disables it.")
-                    int maxEntries,
-            @Setting(key = "passwords.cache.ttl", byDefault = "30s", min = "1s", max = "1m")
-                    @Description(
-                            "Time to live of a cached verification. Changes to the user apply"
-                                    + " immediately.")
-                    Duration ttl) {
-        public static final Limits DISABLED = new Limits(0, Duration.ZERO);
-    }
-
-    public VerifiedPasswordCache(Limits limits, LongSupplier nanoTime) {
-        this.limits = limits;
+    public VerifiedPasswordCache(int maxEntries, LongSupplier nanoTime) {
         this.verified =
                 Caffeine.newBuilder()
                         .executor(Runnable::run)
                         .ticker(nanoTime::getAsLong)
-                        .maximumSize(limits.maxEntries())
-                        .expireAfterWrite(limits.ttl())
+                        .maximumSize(maxEntries)
+                        .expireAfterWrite(TTL)
                         .build();
     }
 
     /** Returns whether the password was recently verified against the record. */
     boolean contains(PasswordRecord record, String password) {
-        return limits.maxEntries() > 0 && verified.getIfPresent(mac(record, password)) != null;
+        return verified.getIfPresent(mac(record, password)) != null;
     }
 
     /** Caches a successful verification. */
     void add(PasswordRecord record, String password) {
-        if (limits.maxEntries() > 0) {
-            verified.put(mac(record, password), true);
-        }
+        verified.put(mac(record, password), true);
     }
 
     long size() {

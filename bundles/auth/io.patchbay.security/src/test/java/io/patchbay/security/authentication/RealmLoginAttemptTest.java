@@ -77,7 +77,7 @@ class RealmLoginAttemptTest {
                     .formatted(KEY);
 
     private final LoginFixture loginFixture =
-            new LoginFixture(new LoginService.ThrottleSettings(10, 3, Duration.ofMinutes(1), 1000));
+            new LoginFixture(new LoginService.ThrottleSettings(10, 3));
     private final RealmFixture realmFixture = new RealmFixture(REALMS, loginFixture);
 
     private LoginAttempt login(@Nullable String authid) {

@@ -10,7 +10,6 @@ import io.patchbay.wamp.WampError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -55,9 +54,7 @@ class PasswordHashExecutorTest {
     @Test
     void cachesSuccessfulVerificationUntilExpiry() {
         var nanos = new AtomicLong();
-        var cache =
-                new VerifiedPasswordCache(
-                        new VerifiedPasswordCache.Limits(2, Duration.ofSeconds(30)), nanos::get);
+        var cache = new VerifiedPasswordCache(2, nanos::get);
         try (var cachingExecutor =
                 new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 2), cache)) {
             PasswordRecord password =
@@ -82,9 +79,7 @@ class PasswordHashExecutorTest {
 
     @Test
     void rejectsCachedPasswordLikeWrongOneWhenOverloaded() {
-        var cache =
-                new VerifiedPasswordCache(
-                        new VerifiedPasswordCache.Limits(2, Duration.ofSeconds(30)), () -> 0);
+        var cache = new VerifiedPasswordCache(2, () -> 0);
         var cachingExecutor =
                 new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 2), cache);
         PasswordRecord password = PasswordRecord.of("secret", FAST_OPTIONS, SaltGenerator.random());
@@ -98,10 +93,7 @@ class PasswordHashExecutorTest {
 
     @Test
     void limitsVerificationCacheSize() {
-        var cache =
-                new VerifiedPasswordCache(
-                        new VerifiedPasswordCache.Limits(2, Duration.ofSeconds(30)),
-                        System::nanoTime);
+        var cache = new VerifiedPasswordCache(2, System::nanoTime);
         try (var cachingExecutor =
                 new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 2), cache)) {
             for (int i = 0; i < 5; i++) {

@@ -34,7 +34,6 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final Http2MemoryAccount memory;
 
     private int openStreams;
-    private int requestCount;
 
     private Http2ConnectionHandler(Channel channel, ListenerContext listenerContext) {
         this.channel = channel;
@@ -101,12 +100,8 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private void onStreamOpened(Channel stream) {
         openStreams++;
-        requestCount++;
         deadline.clear();
         stream.closeFuture().addListener(closed -> onStreamClosed());
-        if (requestCount == listenerContext.limits().requestsMax()) {
-            channel.close();
-        }
         memory.register((Http2StreamChannel) stream);
         var codec = new Http2StreamFrameToHttpObjectCodec(true);
         stream.pipeline()

@@ -19,10 +19,6 @@ record HttpLimits(
         @Setting(key = "body.limit", byDefault = "1MiB", max = "1GiB")
                 @Description("Maximum size of a request body.")
                 int bodyBytes,
-        @Setting(key = "requests.max", byDefault = "0")
-                @Description(
-                        "Number of requests after which a connection is closed. 0 means no limit.")
-                int requestsMax,
         @Setting(key = "http2.streams.max", byDefault = "100", max = "10000")
                 @Description(
                         "Maximum number of concurrent streams per HTTP/2 connection. 0 disables"

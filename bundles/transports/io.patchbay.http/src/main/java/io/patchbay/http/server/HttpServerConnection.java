@@ -94,7 +94,6 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     private Phase phase = Phase.IDLE;
     private boolean closeAfterResponse;
     private long generation;
-    private int responseCount;
 
     HttpServerConnection(Channel channel, ListenerContext listenerContext) {
         this.channel = channel;
@@ -460,9 +459,6 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         }
         InboundRequest request = currentRequest();
         request.setStatus(response.status());
-        responseCount++;
-        closeAfterResponse =
-                closeAfterResponse || responseCount == listenerContext.limits().requestsMax();
         boolean keepOpen =
                 keepAlive
                         && !closeAfterResponse

@@ -48,11 +48,6 @@ record HttpSettings(
                         "`Content-Security-Policy` header of responses that do not set it. If"
                                 + " empty, the header is omitted.")
                 Optional<String> contentSecurityPolicy,
-        @Setting(key = "header.server")
-                @Description(
-                        "`Server` header of responses that do not set it. If empty, the header is"
-                                + " omitted.")
-                Optional<String> server,
         @Setting(key = "header.strict.transport.security", byDefault = "0", max = "3650d")
                 @Description(
                         "`max-age` of the `Strict-Transport-Security` header on TLS listeners."
@@ -68,7 +63,6 @@ record HttpSettings(
         listener.requireSocket(port);
         requirePrintable("header.x.frame.options", frameOptions);
         requirePrintable("header.content.security.policy", contentSecurityPolicy);
-        requirePrintable("header.server", server);
     }
 
     private static void requirePrintable(String key, Optional<String> value) {
@@ -86,7 +80,6 @@ record HttpSettings(
         headers.put("x-content-type-options", "nosniff");
         frameOptions.ifPresent(value -> headers.put("x-frame-options", value));
         contentSecurityPolicy.ifPresent(value -> headers.put("content-security-policy", value));
-        server.ifPresent(value -> headers.put("server", value));
         if (socket.tls().isPresent() && strictTransportSecurity.isPositive()) {
             headers.put(
                     "strict-transport-security", "max-age=" + strictTransportSecurity.toSeconds());

@@ -130,28 +130,15 @@ class HttpResponseProcessingTest {
 
     @Test
     void addsSecurityHeaders() throws IOException {
-        configure("header.content.security.policy", "default-src 'self'", "header.server", "mine");
+        configure("header.content.security.policy", "default-src 'self'");
         mount(HttpResponse.of(200).withHeader("x-frame-options", "DENY"));
 
         assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "\r\n"))
                 .contains("x-content-type-options: nosniff\r\n", "x-frame-options: DENY\r\n")
-                .contains("content-security-policy: default-src 'self'\r\n", "server: mine\r\n")
+                .contains("content-security-policy: default-src 'self'\r\n")
                 .doesNotContain("SAMEORIGIN", "strict-transport");
         assertThat(fixture.exchange("GET /none" + REQUEST_SUFFIX + "\r\n"))
                 .contains("x-frame-options: SAMEORIGIN\r\n");
-    }
-
-    @Test
-    void closesConnectionAtRequestLimit() throws IOException {
-        configure("requests.max", 2);
-        mount(HttpResponse.of(204));
-
-        try (RawHttpClient client = fixture.connect()) {
-            client.send("GET /x HTTP/1.1\r\nhost: x\r\n\r\n".repeat(3));
-
-            assertThat(client.readHead()).doesNotContain("close");
-            assertThat(client.readToEnd()).containsOnlyOnce("HTTP/1.1 204").contains("close");
-        }
     }
 
     @Test

@@ -27,7 +27,6 @@ final class MessageAssembler {
     private final @Nullable PerMessageDeflate compression;
     private final @Nullable BatchDispatcher batchDispatcher;
     private final int messageLimit;
-    private final int frameLimit;
     private byte[] fragments = EMPTY;
     private int fragmentsLength;
     private boolean fragmented;
@@ -51,7 +50,6 @@ final class MessageAssembler {
         this.compression = compression;
         this.batchDispatcher = batchDispatcher;
         this.messageLimit = settings.messageLimitBytes();
-        this.frameLimit = settings.frameLimitBytes();
     }
 
     /** Returns whether an earlier batch must be delivered first. */
@@ -107,12 +105,7 @@ final class MessageAssembler {
                     CloseCode.UNSUPPORTED_DATA,
                     "the subprotocol allows " + type + " messages only");
         }
-        int limit = connection.inboundLimit(frameLimit);
-        if (header.declaredLength() > limit) {
-            return reject(
-                    CloseCode.TOO_BIG, "WebSocket frame is over the limit of " + limit + " bytes");
-        }
-        return fragmentsLength + header.declaredLength() <= messageLimit() || rejectTooBig();
+        return header.declaredLength() <= messageLimit() - fragmentsLength || rejectTooBig();
     }
 
     /**

@@ -101,7 +101,7 @@ final class WebSocketFrameReader extends FrameHandler {
     /** Buffers input while reading is paused or earlier input is still queued. */
     private void addToBacklog(ByteBuf in) {
         hasBacklog = true;
-        long limit = (long) settings.frameLimitBytes() + MAX_BACKLOG_BYTES;
+        long limit = (long) settings.messageLimitBytes() + MAX_BACKLOG_BYTES;
         if (!mayBuffer((long) bufferedBytes + in.readableBytes(), limit)) {
             in.skipBytes(in.readableBytes());
             connection.abort();

@@ -29,9 +29,6 @@ record WebSocketSettings(
         @Setting(key = "message.limit", byDefault = "16MiB", min = "128B", max = "1GiB")
                 @Description("Maximum size of an inbound message after decompression.")
                 int messageLimitBytes,
-        @Setting(key = "frame.limit", byDefault = "16MiB", min = "128B", max = "1GiB")
-                @Description("Maximum size of an inbound frame.")
-                int frameLimitBytes,
         @Setting(key = "frame.timeout", byDefault = "1m", min = "1ms")
                 @Description(
                         "Timeout for receiving a complete message. An authenticated client may"

@@ -255,15 +255,15 @@ class FramingTest extends WsTest {
     }
 
     @Test
-    void enforcesFrameAndMessageLimits() throws IOException {
-        configure("message.limit", "1000B", "frame.limit", "600B");
+    void enforcesMessageLimit() throws IOException {
+        configure("message.limit", "1000B");
 
         try (WsClient client = connect("msgpack")) {
             client.write(frame(BINARY, randomBytes(600)));
             client.write(frame(FIN | CONTINUATION, randomBytes(400)));
             assertThat(router.nextHandler().nextMessage()).hasSize(1000);
-            client.write(frame(FIN | BINARY, randomBytes(601)));
-            assertThat(client.assertCloses(CloseCode.TOO_BIG)).contains("frame", "600 bytes");
+            client.write(frame(FIN | BINARY, randomBytes(1001)));
+            assertThat(client.assertCloses(CloseCode.TOO_BIG)).contains("message", "1000 bytes");
         }
         try (WsClient client = connect("msgpack")) {
             client.write(frame(BINARY, randomBytes(600)));

@@ -62,7 +62,7 @@ class ReconfigurationTest extends WsTest {
         "listener, ''",
         "origins, 'loopback, http:/example.com'",
         "message.limit, 12B",
-        "frame.limit, lots",
+        "message.limit, lots",
         "frame.timeout, 0",
         "ping.interval, -1",
         "ping.timeout, 0",

@@ -1,7 +1,5 @@
 package io.patchbay.transport.http.longpoll;
 
-import static io.patchbay.api.config.SettingsBinder.require;
-
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsFile;
@@ -28,16 +26,17 @@ record LongPollDeliveryStrategy(
                 Duration idleTimeout,
         @Setting(key = "reconnect.timeout", byDefault = "30s", min = "1ms")
                 @Description("Maximum time between polls before the session is closed.")
-                Duration reconnectTimeout,
-        @Setting(key = "success.status", byDefault = "204")
-                @Description(
-                        "HTTP status of a successful send or close: 204, which AutobahnJS needs, or 202 as in the specification.")
-                int successStatus)
+                Duration reconnectTimeout)
         implements DeliveryStrategy {
 
     LongPollDeliveryStrategy {
         EndpointSettings.requireValidPath(path);
-        require(successStatus == 202 || successStatus == 204, "success.status", "202 or 204");
+    }
+
+    /** The specification has 202, but AutobahnJS accepts only 204. */
+    @Override
+    public int successStatus() {
+        return 204;
     }
 
     @Override

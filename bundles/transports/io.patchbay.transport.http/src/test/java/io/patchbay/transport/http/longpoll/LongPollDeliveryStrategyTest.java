@@ -330,16 +330,6 @@ class LongPollDeliveryStrategyTest {
         }
     }
 
-    @Test
-    void usesConfiguredSuccessStatus() throws Exception {
-        restart("success.status", "202");
-        try (LongPollClient client = connect("wamp.2.json")) {
-            client.send(bytes("[1]"));
-
-            assertThat(client.nextStatus()).isEqualTo(202);
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({
         "GET, /open, 405", "GET, /x/receive, 405", "PUT, /x/send, 405",
@@ -445,7 +435,7 @@ class LongPollDeliveryStrategyTest {
     @Test
     void keepsConfigurationAfterInvalidUpdate() throws Exception {
         server.configure("path", "nowhere");
-        server.configure("success.status", "200");
+        server.configure("poll.timeout", "0");
 
         assertThat(NodeHealth.problems())
                 .extracting(Problem::kind)
