@@ -132,7 +132,7 @@ class MainTest {
         "plugin new connector, 2, Missing required parameter",
         "grant check alice, 2, Missing required parameters",
         "user list, 3, no router is running",
-        "user list --node ../other, 2, expected letters",
+        "user list --name ../other, 2, expected letters",
         "user list --context nowhere, 5, no such context",
         "user list --admin-url http://admin:secret@host, 2, without credentials",
         "user list --admin-url http://127.0.0.1 --admin-user admin, 2, --admin-password-file",

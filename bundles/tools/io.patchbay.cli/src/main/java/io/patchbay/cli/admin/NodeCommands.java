@@ -49,18 +49,6 @@ public final class NodeCommands {
                         .example("--watch")
                         .exchange(NodeCommands::nodes)
                         .columns("node", "state", "address", "via"),
-                post(
-                                "join",
-                                "/cluster/members",
-                                "Look for other nodes at an address until the router stops.")
-                        .example("10.0.0.2:18086")
-                        .field("address", Option.parameter("ADDRESS", "HOST:PORT of another node."))
-                        .done(
-                                "Joining; follow the progress with 'patchbay cluster status --watch'."),
-                post("leave", "/services/leave_cluster", "Close the links to all other nodes.")
-                        .query("force", force)
-                        .confirm("Disconnect this node from the cluster?")
-                        .done("Left the cluster."),
                 DecommissionCommand.request(),
                 delete(
                                 "forget",
@@ -175,7 +163,8 @@ public final class NodeCommands {
                                 "list",
                                 "/bundles",
                                 "List the plug-ins in deploy/, and other bundles that have a problem.")
-                        .example("", "--all")
+                        .example("")
+                        .example("--all")
                         .onAllNodes()
                         .options(ALL_BUNDLES)
                         .exchange(NodeCommands::bundles)
@@ -208,7 +197,8 @@ public final class NodeCommands {
 
     private static Object bundles(AdminRequest.Call call) throws IOException {
         boolean showsAll = call.invocation().has(ALL_BUNDLES);
-        return Nodes.grouped(call, "name", "version", "sha256", "state", "location", "reason").stream()
+        return Nodes.grouped(call, "name", "version", "sha256", "state", "location", "reason")
+                .stream()
                 .filter(bundle -> showsAll || isDeployed(bundle) || hasProblem(bundle))
                 .toList();
     }

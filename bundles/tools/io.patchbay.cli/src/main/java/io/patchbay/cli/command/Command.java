@@ -265,7 +265,7 @@ public final class Command {
                             section.addArg(
                                     specs.compute(
                                             option,
-                                            (key, old) -> key.withoutNamesOf(options).toSpec(0))));
+                                            (key, old) -> key.toSpec(0))));
             spec.addArgGroup(section.build());
         }
         Command selected = arguments.isEmpty() ? null : subcommands.get(arguments.getFirst());

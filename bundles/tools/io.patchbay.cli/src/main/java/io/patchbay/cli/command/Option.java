@@ -6,7 +6,6 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -58,13 +57,6 @@ public record Option(
 
     public Option withDefault(String value) {
         return new Option(names, label, description, false, isRepeatable, value);
-    }
-
-    /** Returns a copy without the names that a command uses for its own options. */
-    Option withoutNamesOf(List<Option> others) {
-        var free = new ArrayList<>(names);
-        others.forEach(other -> free.removeAll(other.names));
-        return new Option(free, label, description, isRequired, isRepeatable, defaultValue);
     }
 
     /** Returns the canonical name of an option, or the label of a positional parameter. */

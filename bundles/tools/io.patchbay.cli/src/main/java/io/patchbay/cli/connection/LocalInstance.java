@@ -31,7 +31,7 @@ public record LocalInstance(Path base) {
     /** Selects one of several nodes that share an installation. */
     public static final Option NODE =
             Option.of(
-                    "--name --node",
+                    "--name",
                     "NAME",
                     "Local node that was started with this name; its data and logs are in nodes/NAME.");
 

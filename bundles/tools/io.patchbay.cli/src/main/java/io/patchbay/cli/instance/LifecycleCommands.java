@@ -75,7 +75,7 @@ public final class LifecycleCommands {
         return Command.of("stop", "Stop the router and wait until it has exited.")
                 .details("Waits for at most $PATCHBAY_STOP_TIMEOUT_S seconds (default: 60).")
                 .example("--name n2")
-                .options(NODE_OPTIONS)
+                .options(LocalInstance.NODE)
                 .runs(LifecycleCommands::stop);
     }
 
@@ -84,8 +84,7 @@ public final class LifecycleCommands {
                         "status", "Print whether the router is running, its URLs and its problems.")
                 .details(
                         "Exits with 0 if it is running, 3 if it is stopped, and 1 if it did not shut down cleanly.")
-                .options(NODE_OPTIONS)
-                .options(Option.JSON)
+                .options(LocalInstance.NODE, Option.JSON)
                 .runs(LifecycleCommands::status);
     }
 

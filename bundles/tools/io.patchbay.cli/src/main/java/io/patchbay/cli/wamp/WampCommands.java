@@ -57,8 +57,6 @@ public final class WampCommands {
     private static final Option LIMIT =
             Option.of("-n --count", "N", "Exit after this many messages; 0 for no limit.")
                     .withDefault("0");
-    private static final Option ECHO =
-            Option.flag("--echo", "Return the arguments. This is the default.");
     private static final Option REPLY =
             Option.of("--reply", "VALUE", "Return this value: JSON, or else a string.");
     private static final Option COMMAND =
@@ -120,12 +118,12 @@ public final class WampCommands {
 
     public static Command register() {
         return command(
-                Command.of("register", "Provide a procedure, and print its invocations.")
+                Command.of("register", "Provide a procedure that by default returns its arguments, and print its invocations.")
                         .example(
                                 "com.example.echo",
                                 "com.example.price --reply 42",
                                 "com.example.add --command \"jq '.args | add'\"")
-                        .options(PROCEDURE, ECHO, REPLY, COMMAND, MATCH, LIMIT),
+                        .options(PROCEDURE, REPLY, COMMAND, MATCH, LIMIT),
                 "register",
                 PROCEDURE,
                 WampCommands::register);
@@ -358,8 +356,8 @@ public final class WampCommands {
 
     private static void register(Invocation invocation, WampSession session)
             throws IOException, InterruptedException {
-        if (Stream.of(ECHO, REPLY, COMMAND).filter(invocation::has).count() > 1) {
-            throw CommandException.usage("--echo, --reply and --command are mutually exclusive");
+        if (invocation.has(REPLY) && invocation.has(COMMAND)) {
+            throw CommandException.usage("--reply and --command are mutually exclusive");
         }
         String procedure = checkPattern(invocation, PROCEDURE);
         Optional<Arguments> reply =
