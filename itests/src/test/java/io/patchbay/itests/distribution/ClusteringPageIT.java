@@ -39,7 +39,10 @@ class ClusteringPageIT {
             // The commands that inspect the cluster must run before it stops.
             String inspect =
                     blocks.get(3).replaceAll("(?m)^bin/patchbay \\S+ \\S+", "$0 --name n1");
-            run(installation, port, blocks.get(0).replace("18086", port) + inspect + blocks.get(1));
+            // A node remembers its port offset and seeds.
+            String restart = "bin/patchbay stop --name n2\nbin/patchbay start --name n2\n";
+            String start = blocks.get(0).replace("18086", port);
+            run(installation, port, start + restart + inspect + blocks.get(1));
             run(installation, port, blocks.get(2));
 
             assertThat(installation.base().resolve("nodes/n2/log/console.log"))

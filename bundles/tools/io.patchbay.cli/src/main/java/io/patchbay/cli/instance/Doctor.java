@@ -128,6 +128,10 @@ public final class Doctor {
                         .map(each -> each.get("port.offset"))
                         .findFirst()
                         .orElse("");
+        Path remembered = instance.base().resolve("port-offset");
+        if (Files.isReadable(remembered)) {
+            configured = Files.readString(remembered).strip();
+        }
         long offset =
                 invocation.has(PORT_OFFSET)
                         ? invocation.getLong(PORT_OFFSET)
