@@ -219,6 +219,19 @@ class AdminCommandsTest {
                 .containsExactly(names.split(" "));
     }
 
+    @Test
+    void advisesCommandsForTheSameNode() {
+        responses.add(new Response(200, "{\"uri\":\"shop\"}"));
+        responses.add(new Response(400, "{\"message\":\"see 'patchbay detached list' first\"}"));
+
+        assertThat(execute("realm add shop --name n2")).isZero();
+        assertThat(execute("realm add shop --name n2")).isEqualTo(1);
+
+        assertThat(output.toString())
+                .contains("patchbay user add NAME --realm shop --name n2\n")
+                .contains("see 'patchbay detached list --name n2' first");
+    }
+
     @ParameterizedTest
     @CsvSource({"user list, true", "bridge add in --link w --from x, false"})
     void suggestsAnotherRealmOnlyIfTheRequestAddressesOne(String line, boolean hasHint) {

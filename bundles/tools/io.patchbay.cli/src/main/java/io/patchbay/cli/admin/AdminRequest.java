@@ -404,7 +404,7 @@ final class AdminRequest {
             String message =
                     nextSteps == null || invocation.has(FILE)
                             ? successMessage
-                            : successMessage + " " + nextSteps;
+                            : successMessage + " " + invocation.advise(nextSteps);
             invocation
                     .terminal()
                     .println(

@@ -286,12 +286,10 @@ public final class IntegrationCommands {
                 if (connector.equals(JsonValues.get(feature, "name"))
                         && Boolean.FALSE.equals(JsonValues.get(feature, "installed"))
                         && !isDeployed(call, feature)) {
+                    String advice = "The connector is missing; run 'patchbay feature install %s'.";
                     call.invocation()
                             .terminal()
-                            .info(
-                                    "The connector is missing; run 'patchbay feature install "
-                                            + connector
-                                            + "'.");
+                            .info(call.invocation().advise(advice.formatted(connector)));
                 }
             }
         } catch (CommandException e) {

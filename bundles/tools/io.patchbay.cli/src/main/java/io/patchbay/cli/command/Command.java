@@ -226,7 +226,12 @@ public final class Command {
             return ExitCode.USAGE.value();
         }
         var invocation = new Invocation(environment, specs);
-        action.run(invocation);
+        try {
+            action.run(invocation);
+        } catch (CommandException e) {
+            throw new CommandException(
+                    e.exitCode(), invocation.advise(e.getMessage()), invocation.advise(e.hint()));
+        }
         return invocation.exitCode();
     }
 
@@ -261,11 +266,7 @@ public final class Command {
                             .validate(false)
                             .exclusive(false);
             connectionOptions.forEach(
-                    option ->
-                            section.addArg(
-                                    specs.compute(
-                                            option,
-                                            (key, old) -> key.toSpec(0))));
+                    option -> section.addArg(specs.compute(option, (key, old) -> key.toSpec(0))));
             spec.addArgGroup(section.build());
         }
         Command selected = arguments.isEmpty() ? null : subcommands.get(arguments.getFirst());

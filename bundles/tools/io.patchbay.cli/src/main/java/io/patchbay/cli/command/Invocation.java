@@ -9,9 +9,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** One execution of a command, with the values of its options. */
 public final class Invocation {
+    private static final Pattern ADVISED_COMMAND =
+            Pattern.compile("(?m)(?<=')patchbay [^'\\n]+(?=')|(?<=: |^  )patchbay .+$");
+
+    /** The advised commands that have no {@code --context}. */
+    private static final Pattern LOCAL_COMMAND = Pattern.compile("^patchbay (doctor|start|status)");
+
     private final Environment environment;
     private final Map<Option, ArgSpec> specs;
     private int exitCode;
@@ -75,6 +83,30 @@ public final class Invocation {
                     "%s %s: expected a duration such as 500ms or 5s"
                             .formatted(option.name(), get(option)));
         }
+    }
+
+    /**
+     * Adds this command's {@code --context} and {@code --name} to the commands that a text advises,
+     * so that they reach the same router. Such a command is quoted, or ends its line after a colon
+     * or an indentation.
+     */
+    public String advise(String text) {
+        return ADVISED_COMMAND
+                .matcher(text)
+                .replaceAll(
+                        command -> {
+                            boolean isLocal = LOCAL_COMMAND.matcher(command.group()).find();
+                            String context = isLocal ? "" : asTyped("--context");
+                            return "$0" + Matcher.quoteReplacement(context + asTyped("--name"));
+                        });
+    }
+
+    private String asTyped(String name) {
+        return specs.keySet().stream()
+                .filter(option -> option.name().equals(name) && has(option))
+                .map(option -> " " + name + " " + get(option))
+                .findFirst()
+                .orElse("");
     }
 
     /** Sets the exit code for a command that reports its outcome without an error message. */

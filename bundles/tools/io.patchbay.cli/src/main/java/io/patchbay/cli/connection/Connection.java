@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -170,14 +169,6 @@ public final class Connection {
 
     public LocalInstance localInstance() {
         return LocalInstance.of(invocation.environment(), find(LocalInstance.NODE));
-    }
-
-    /** Returns the options with which a suggested management command reaches the same router. */
-    public String selector() {
-        return Stream.of(CONTEXT, LocalInstance.NODE)
-                .filter(invocation::has)
-                .map(option -> " " + option.name() + " " + invocation.get(option))
-                .collect(Collectors.joining());
     }
 
     /**

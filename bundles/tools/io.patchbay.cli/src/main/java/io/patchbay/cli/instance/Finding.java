@@ -41,16 +41,17 @@ record Finding(Status status, String subject, String message, String fix) {
         if (invocation.has(Option.JSON)) {
             terminal.println(Json.indented(findings.stream().map(Finding::toJson).toList()));
         } else {
-            findings.forEach(finding -> finding.print(terminal));
+            findings.forEach(finding -> finding.print(invocation));
         }
         boolean hasFailed = findings.stream().anyMatch(finding -> finding.status == Status.ERROR);
         invocation.setExitCode((hasFailed ? ExitCode.FAILURE : ExitCode.SUCCESS).value());
     }
 
-    void print(Terminal terminal) {
-        terminal.println("%-8s %-14s %s".formatted(label(), subject, message));
+    void print(Invocation invocation) {
+        Terminal terminal = invocation.terminal();
+        terminal.println("%-8s %-14s %s".formatted(label(), subject, invocation.advise(message)));
         if (!fix.isEmpty()) {
-            terminal.println("%-8s %-14s Fix: %s".formatted("", "", fix));
+            terminal.println("%-8s %-14s Fix: %s".formatted("", "", invocation.advise(fix)));
         }
     }
 

@@ -21,9 +21,15 @@ import java.util.stream.Stream;
 /** The commands that start, stop and prepare the local router. */
 public final class LifecycleCommands {
     private static final Option PORT_OFFSET =
-            Option.of("--port-offset", "N", "Add N to all configured ports. A named node remembers it.");
+            Option.of(
+                    "--port-offset",
+                    "N",
+                    "Add N to all configured ports. A named node remembers it.");
     private static final Option SEEDS =
-            Option.of("--seeds", "LIST", "Comma-separated HOST:PORT addresses of other nodes. A named node remembers them.");
+            Option.of(
+                    "--seeds",
+                    "LIST",
+                    "Comma-separated HOST:PORT addresses of other nodes. A named node remembers them.");
     private static final Option[] NODE_OPTIONS = {LocalInstance.NODE, PORT_OFFSET, SEEDS};
 
     /** Matches both the text and the JSON format of the log. */
@@ -166,7 +172,7 @@ public final class LifecycleCommands {
         String readiness = hasStarted && !health.isReady() ? ", but is not ready" : "";
         terminal.println("Patchbay is %s as process %d%s".formatted(state, pid, readiness));
         printEndpoints(terminal, instance);
-        health.findings().forEach(finding -> finding.print(terminal));
+        health.findings().forEach(finding -> finding.print(invocation));
     }
 
     /**

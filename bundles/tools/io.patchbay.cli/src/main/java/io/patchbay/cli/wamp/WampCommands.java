@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The commands {@code call}, {@code publish}, {@code subscribe} and {@code register}. */
 public final class WampCommands {
@@ -118,7 +117,9 @@ public final class WampCommands {
 
     public static Command register() {
         return command(
-                Command.of("register", "Provide a procedure that by default returns its arguments, and print its invocations.")
+                Command.of(
+                                "register",
+                                "Provide a procedure that by default returns its arguments, and print its invocations.")
                         .example(
                                 "com.example.echo",
                                 "com.example.price --reply 42",
@@ -225,22 +226,16 @@ public final class WampCommands {
                     Credentials.of(connection),
                     invocation.getDuration(Connection.TIMEOUT));
         } catch (WampErrorException e) {
-            throw explainAbort(e, connection.realm(), connection.selector());
+            throw explainAbort(e, connection.realm());
         }
     }
 
-    /**
-     * Maps the reason of an ABORT to an exit code and a hint.
-     *
-     * @param selector the options that select the router, for the suggested commands
-     */
-    static CommandException explainAbort(WampErrorException abort, String realm, String selector) {
+    /** Maps the reason of an ABORT to an exit code and a hint. */
+    static CommandException explainAbort(WampErrorException abort, String realm) {
         String message = "cannot join realm " + realm + ": " + abort.getMessage();
         if (abort.uri().equals("wamp.error.no_such_realm")) {
             return new CommandException(
-                    ExitCode.NOT_FOUND,
-                    message,
-                    "List the realms with: patchbay realm list" + selector);
+                    ExitCode.NOT_FOUND, message, "List the realms with: patchbay realm list");
         }
         if (abort.uri().equals("wamp.error.unavailable")) {
             return new CommandException(
@@ -255,8 +250,7 @@ public final class WampCommands {
                 message,
                 "The router's log says why. Check the credentials, and that a source allows the method and address: "
                         + "patchbay source list --realm "
-                        + realm
-                        + selector);
+                        + realm);
     }
 
     private static String quote(String uri) {
@@ -264,7 +258,7 @@ public final class WampCommands {
     }
 
     private static String suggestion(String command, Connection connection) {
-        return "patchbay " + command + " --realm " + connection.realm() + connection.selector();
+        return "patchbay " + command + " --realm " + connection.realm();
     }
 
     private static void call(Invocation invocation, WampSession session)

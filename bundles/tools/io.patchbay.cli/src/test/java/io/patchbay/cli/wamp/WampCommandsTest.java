@@ -11,14 +11,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WampCommandsTest {
     @ParameterizedTest
     @CsvSource({
-        "wamp.error.no_such_realm, NOT_FOUND, patchbay realm list --name n2",
-        "wamp.error.authentication_failed, DENIED, patchbay source list --realm shop --name n2",
+        "wamp.error.no_such_realm, NOT_FOUND, patchbay realm list",
+        "wamp.error.authentication_failed, DENIED, patchbay source list --realm shop",
         "wamp.error.unavailable, FAILURE, patchbay doctor"
     })
     void suggestsCommandThatExplainsAbort(String reason, ExitCode exitCode, String command) {
         var abort = new WampErrorException(reason, Arguments.of("text"));
 
-        CommandException error = WampCommands.explainAbort(abort, "shop", " --name n2");
+        CommandException error = WampCommands.explainAbort(abort, "shop");
 
         assertThat(error.exitCode()).isEqualTo(exitCode);
         assertThat(error.hint()).endsWith(command);
