@@ -45,6 +45,7 @@ import java.util.stream.Collectors;
  * <p>Thread-safe. Methods that change the state block.
  */
 final class Decommission implements AutoCloseable {
+    /** {@code patchbay status} recognizes the first clause. */
     static final String REMOVED_MESSAGE =
             "this node was decommissioned; to add it again, start it with an empty data directory";
 

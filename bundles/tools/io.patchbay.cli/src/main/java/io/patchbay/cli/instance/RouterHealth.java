@@ -43,6 +43,13 @@ record RouterHealth(boolean isReady, List<Finding> findings, Set<String> invalid
         var invalidFiles = new HashSet<String>();
         List<?> waitingFor = JsonValues.asArray(JsonValues.get(readiness, "waitingFor"));
         var unexplained = new ArrayList<>(waitingFor.stream().map(Values::text).toList());
+        for (String reason : unexplained) {
+            // The other components do not know that this is final, and would advise waiting.
+            if (reason.contains("this node was decommissioned")) {
+                return new RouterHealth(
+                        false, List.of(Finding.error("not_ready", reason, "")), Set.of());
+            }
+        }
         for (Object problem : JsonValues.asArray(problems)) {
             String message =
                     JsonValues.get(problem, "message") instanceof String text

@@ -76,4 +76,16 @@ class RouterHealthTest {
                 .extracting(Finding::message)
                 .containsExactly("store: the store is full", "waiting for nodes");
     }
+
+    @Test
+    void reportsOnlyThatTheNodeWasDecommissioned() {
+        String reason = "the cluster: this node was decommissioned; to add it again, ...";
+        var problem = Map.of("kind", "data_incomplete", "message", "the store is catching up");
+        var readiness = Map.of("waitingFor", List.of("this node was expelled", reason));
+
+        RouterHealth health = RouterHealth.of(List.of(problem), readiness);
+
+        assertThat(health.isReady()).isFalse();
+        assertThat(health.findings()).extracting(Finding::message).containsExactly(reason);
+    }
 }
