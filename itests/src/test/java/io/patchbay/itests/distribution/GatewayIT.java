@@ -5,9 +5,6 @@ import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-
 import io.patchbay.itests.client.Caller;
 import io.patchbay.json.Json;
 import io.swagger.v3.parser.OpenAPIV3Parser;
@@ -21,10 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,80 +29,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 
 /** Tests REST APIs served by the gateway and backed by a WAMP service. */
-class GatewayIT {
+class GatewayIT implements GatewayForwardingCases {
     private static final Path EXAMPLE =
             Path.of(System.getProperty("patchbay.distribution"))
                     .resolve("docs/examples/gateway/workshop.json");
-
-    private static final String MARKET_REALM =
-            """
-            {"uri": "com.market", "authmethods": ["anonymous", "password", "oauth2"],
-              "groups": [{"name": "api_clients"}, {"name": "resource_owners"}],
-              "users": [
-                {"username": "app", "password": "app secret", "groups": ["api_clients"]},
-                {"username": "jane", "password": "long secret", "groups": ["resource_owners"]}],
-              "sources": [
-                {"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "127.0.0.0/8"},
-                {"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"},
-                {"usernames": "all", "authmethod": "oauth2", "cidr": "127.0.0.0/8"}],
-              "grants": [
-                {"roles": ["anonymous"], "permissions": ["wamp.register"], "uri": "*"},
-                {"roles": ["resource_owners"], "permissions": ["wamp.call"], "uri": "*"}]}
-            """;
-
-    /** A specification that defines nearly everything, including security, through variables. */
-    private static final String MARKET =
-            """
-            {"id": "com.market", "name": "Market", "host": "_", "realm_uri": "com.market",
-              "meta": {},
-              "variables": {
-                "tokens": {"type": "oauth2", "flow": "resource_owner_password_credentials",
-                  "token_path": "/oauth/token", "revoke_token_path": "/oauth/revoke",
-                  "schemes": "{{variables.schemes}}"},
-                "schemes": ["http"],
-                "site": {"access-control-allow-origin": "*", "access-control-max-age": "86400"},
-                "refusal": "{{action.error.kwargs |> put(code, {{action.error.error_uri}})}}"},
-              "defaults": {"retries": 0, "timeout": 15000, "connect_timeout": 5000,
-                "schemes": "{{variables.schemes}}", "security": "{{variables.tokens}}",
-                "headers": "{{variables.site}}"},
-              "status_codes": {"com.example.error.not_found": 404},
-              "versions": {"1.0.0": {
-                "base_path": "/[v1.0]", "languages": ["en"],
-                "variables": {"host": "http://localhost:8080"}, "defaults": {"timeout": 20000},
-                "paths": {
-                  "/market/item": {
-                    "is_collection": false,
-                    "options": {"action": {},
-                      "response": {"on_error": {"body": ""}, "on_result": {"body": ""}}},
-                    "post": {
-                      "action": {"type": "wamp_call", "procedure": "com.example.tools.add",
-                        "options": {}, "kwargs": {},
-                        "args": ["{{request.body |> get(name)}}", "{{request.body |> get(shelf)}}"]},
-                      "response": {"on_result": {"body": "{{action.result.args |> head}}"}}}},
-                  "/market/item/:name": {
-                    "get": {
-                      "action": {"type": "wamp_call", "procedure": "com.example.tools.get",
-                        "options": {}, "kwargs": {}, "args": ["{{request.bindings.name}}"]},
-                      "response": {
-                        "on_error": {
-                          "status_code":
-                            "{{status_codes |> get({{action.error.error_uri}}, 500) |> integer}}",
-                          "body": "{{variables.refusal}}"},
-                        "on_result": {"body": "{{action.result.args |> head}}"}}}}}}}}
-            """;
 
     @RegisterExtension
     private static final RouterProcess router =
@@ -117,11 +49,8 @@ class GatewayIT {
 
     private static AdminClient admin;
     private static WorkshopService workshop;
-    private static HttpServer upstream;
+    private static GatewayUpstream upstream;
     private static HttpClient http;
-
-    /** Released once for each upload that starts arriving upstream. */
-    private static final Semaphore uploads = new Semaphore(0);
 
     @BeforeAll
     static void start() throws Exception {
@@ -130,245 +59,24 @@ class GatewayIT {
         workshop = WorkshopService.open(router.port("rawsocket-default"), "realm1");
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         admin.sendOk("POST", "/services/load_api_spec", Json.read(Files.readAllBytes(EXAMPLE)));
-        upstream = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        upstream.createContext("/", GatewayIT::echo);
-        upstream.createContext("/uploads", GatewayIT::countUpload);
-        upstream.start();
-        admin.sendOk("POST", "/services/load_api_spec", testSpec());
-        admin.sendOk("POST", "/services/load_api_spec", limitsSpec());
-    }
-
-    /** Returns an API for the features that the example does not cover. */
-    private static Map<String, Object> testSpec() {
-        return Map.of(
-                "id", "com.example.tests",
-                "realm_uri", "realm1",
-                "versions",
-                        Map.of(
-                                "1",
-                                Map.of(
-                                        "base_path",
-                                        "/tests",
-                                        "is_deprecated",
-                                        true,
-                                        "paths",
-                                        Map.of(
-                                                "/count", callPath("com.example.count"),
-                                                "/never", callPath("com.example.never"),
-                                                "/echo", echoPath(),
-                                                "/head", headPath(),
-                                                "/events", publishPath(),
-                                                "/secret", securedPath(),
-                                                "/guarded", securedDeletePath(),
-                                                "/uploads", uploadPath(),
-                                                "/items/:id",
-                                                        forwardPath(
-                                                                "/items/{{request.bindings.id}}"),
-                                                "/up/[...]",
-                                                        forwardPath(
-                                                                "/there/{{request.bindings.path}}")))));
-    }
-
-    private static Map<String, Object> uploadPath() {
-        String host = "http://127.0.0.1:" + upstream.getAddress().getPort();
-        Map<String, Object> action = Map.of("type", "forward", "host", host, "path", "/uploads");
-        return Map.of(
-                "accepts", List.of("application/octet-stream"), "post", Map.of("action", action));
-    }
-
-    private static Map<String, Object> forwardPath(String path) {
-        Map<String, Object> operation =
-                Map.of(
-                        "action",
-                        Map.of(
-                                "type",
-                                "forward",
-                                "host",
-                                "http://127.0.0.1:" + upstream.getAddress().getPort(),
-                                "encoded_slashes",
-                                true,
-                                "path",
-                                path));
-        return Map.of("get", operation, "post", operation);
-    }
-
-    /** Responds with the method, URI, authorization header and body of the request. */
-    private static void echo(HttpExchange exchange) throws IOException {
-        String echoed =
-                exchange.getRequestMethod()
-                        + " "
-                        + exchange.getRequestURI()
-                        + " "
-                        + exchange.getRequestHeaders().getFirst("authorization")
-                        + " "
-                        + new String(
-                                exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-        byte[] body =
-                echoed.repeat(echoed.contains("long") ? 10_000 : 1)
-                        .getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().add("content-type", "text/plain");
-        exchange.getResponseHeaders().add("x-from", "upstream");
-        exchange.sendResponseHeaders(status(echoed), 0);
-        try (var out = exchange.getResponseBody()) {
-            out.write(body);
-        }
-    }
-
-    /** Signals the first byte of the request body and responds with its total length. */
-    private static void countUpload(HttpExchange exchange) throws IOException {
-        InputStream body = exchange.getRequestBody();
-        int first = body.read() < 0 ? 0 : 1;
-        uploads.release();
-        long length = first + body.transferTo(OutputStream.nullOutputStream());
-        byte[] responseBody = Long.toString(length).getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(200, responseBody.length);
-        try (var out = exchange.getResponseBody()) {
-            out.write(responseBody);
-        }
-    }
-
-    private static int status(String echoed) {
-        return echoed.contains("teapot") ? 418 : echoed.contains("broken") ? 500 : 200;
-    }
-
-    /** Returns an API whose paths each apply a traffic or validation policy. */
-    private static Map<String, Object> limitsSpec() {
-        Map<String, Object> get =
-                Map.of(
-                        "action",
-                        Map.of("type", "static"),
-                        "response",
-                        Map.of("on_result", Map.of("body", "{{request.id}}")));
-        Map<String, Object> schema = Map.of("type", "object", "required", List.of("name"));
-        return Map.of(
-                "id",
-                "com.example.limits",
-                "realm_uri",
-                "realm1",
-                "versions",
-                Map.of(
-                        "1",
-                        version("/limits", 0, get, schema),
-                        "2",
-                        version("/limits", 100, get, schema)));
-    }
-
-    private static Map<String, Object> version(
-            String base, int weight, Map<String, Object> get, Map<String, Object> schema) {
-        Map<String, Object> rate = Map.of("requests", 2, "window_s", 3600, "by", "user");
-        Map<String, Object> versionOperation =
-                Map.of(
-                        "action",
-                        Map.of("type", "static"),
-                        "response",
-                        Map.of("on_result", Map.of("body", weight)));
-        return Map.of(
-                "base_path",
-                base,
-                "traffic",
-                Map.of("weight", weight, "header", "x-version"),
-                "paths",
-                Map.of(
-                        "/few", Map.of("rate_limit", rate, "get", get),
-                        "/kept",
-                                Map.of(
-                                        "cache", Map.of("max_age", 3600),
-                                        "cors", Map.of("origins", List.of("https://example.com")),
-                                        "get", get),
-                        "/checked", Map.of("request_schema", schema, "post", get, "delete", get),
-                        "/version", Map.of("get", versionOperation)));
-    }
-
-    private static Map<String, Object> callPath(String procedure) {
-        return Map.of("get", operation(Map.of("type", "wamp_call", "procedure", procedure)));
-    }
-
-    private static Map<String, Object> operation(Map<String, Object> action) {
-        return Map.of(
-                "action",
-                action,
-                "response",
-                Map.of("on_result", Map.of("body", "{{action.result.args |> head}}")));
-    }
-
-    private static Map<String, Object> echoPath() {
-        return Map.of(
-                "accepts",
-                List.of("application/json", "application/x-www-form-urlencoded"),
-                "post",
-                Map.of(
-                        "body_max_bytes",
-                        2000,
-                        "action",
-                        Map.of("type", "static"),
-                        "response",
-                        Map.of(
-                                "on_result",
-                                Map.of(
-                                        "headers",
-                                        Map.of(
-                                                "x-name",
-                                                "{{request.query_params |> get(name, no)}}"),
-                                        "body",
-                                        "{{request.body.item}}"))));
-    }
-
-    private static Map<String, Object> headPath() {
-        Map<String, Object> headers = Map.of("x-method", "{{request.method}}");
-        Map<String, Object> operation =
-                Map.of(
-                        "action",
-                        Map.of("type", "static"),
-                        "response",
-                        Map.of("on_result", Map.of("headers", headers, "body", "long")));
-        return Map.of("get", operation, "head", operation);
-    }
-
-    private static Map<String, Object> publishPath() {
-        return Map.of(
-                "post",
-                Map.of(
-                        "action",
-                        Map.of(
-                                "type", "wamp_publish",
-                                "topic", "com.example.news",
-                                "args", List.of("{{request.body}}")),
-                        "response",
-                        Map.of(
-                                "on_result",
-                                Map.of(
-                                        "status_code",
-                                        202,
-                                        "body",
-                                        "{{action.result.publication_id}}"))));
-    }
-
-    private static Map<String, Object> securedPath() {
-        return Map.of(
-                "security",
-                Map.of("type", "basic"),
-                "get",
-                operation(Map.of("type", "wamp_call", "procedure", "com.example.tools")));
-    }
-
-    /** Returns a path that requires authentication only for DELETE. */
-    private static Map<String, Object> securedDeletePath() {
-        Map<String, Object> action = Map.of("type", "static");
-        return Map.of(
-                "get",
-                Map.of("action", action),
-                "delete",
-                Map.of("security", Map.of("type", "basic"), "action", action));
+        upstream = new GatewayUpstream();
+        admin.sendOk("POST", "/services/load_api_spec", GatewaySpecs.testSpec(upstream.url()));
+        admin.sendOk("POST", "/services/load_api_spec", GatewaySpecs.limitsSpec());
     }
 
     @AfterAll
     static void stop() {
         if (upstream != null) {
-            upstream.stop(0);
+            upstream.close();
         }
         if (workshop != null) {
             workshop.close();
         }
+    }
+
+    @Override
+    public RouterProcess router() {
+        return router;
     }
 
     private static HttpRequest.Builder request(String path) {
@@ -593,7 +301,7 @@ class GatewayIT {
 
     @Test
     void streamsRequestBodyUpstream() throws Exception {
-        uploads.drainPermits();
+        upstream.uploads.drainPermits();
         try (var body = new SubmissionPublisher<ByteBuffer>()) {
             HttpRequest request =
                     request("/tests/uploads")
@@ -605,7 +313,7 @@ class GatewayIT {
             RouterProcess.eventually().until(body::hasSubscribers);
 
             body.submit(ByteBuffer.allocate(1000));
-            assertThat(uploads.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(upstream.uploads.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
             for (int i = 0; i < 50; i++) {
                 body.submit(ByteBuffer.allocate(100_000));
             }
@@ -650,7 +358,7 @@ class GatewayIT {
                     "/:procedure": {"get": {"action": {"type": "wamp_call",
                       "procedure": "com.example.{{request.bindings.procedure}}"}}}}}}}
                 """
-                        .replace("UPSTREAM", "http://127.0.0.1:" + upstream.getAddress().getPort());
+                        .replace("UPSTREAM", upstream.url());
         admin.sendOk("POST", "/api_specs", Json.read(spec.getBytes(StandardCharsets.UTF_8)));
 
         assertThat(get("/guarded/one/broken").statusCode()).isEqualTo(500);
@@ -744,7 +452,7 @@ class GatewayIT {
                         "authmethods", List.of("password"),
                         "users", List.of(joe),
                         "sources", List.of(source)));
-        admin.sendOk("POST", "/api_specs", peopleSpec());
+        admin.sendOk("POST", "/api_specs", GatewaySpecs.peopleSpec());
 
         var response = send(requestAs("joe:first secret"));
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
@@ -769,34 +477,16 @@ class GatewayIT {
         return "Basic " + Base64.getEncoder().encodeToString(pair);
     }
 
-    private static Map<String, Object> peopleSpec() {
-        Map<String, Object> get =
-                Map.of(
-                        "action",
-                        Map.of("type", "static"),
-                        "response",
-                        Map.of("on_result", Map.of("body", "{{security.authid}}")));
-        return Map.of(
-                "id",
-                "com.example.people",
-                "realm_uri",
-                "com.people",
-                "defaults",
-                Map.of("security", Map.of("type", "basic")),
-                "versions",
-                Map.of(
-                        "1",
-                        Map.of(
-                                "base_path",
-                                "/people",
-                                "paths",
-                                Map.of("/me", Map.of("get", get)))));
-    }
-
     @Test
     void servesBondySpecWithOAuthTokens() throws Exception {
-        admin.sendOk("POST", "/realms", Json.read(MARKET_REALM.getBytes(StandardCharsets.UTF_8)));
-        admin.sendOk("POST", "/api_specs", Json.read(MARKET.getBytes(StandardCharsets.UTF_8)));
+        admin.sendOk(
+                "POST",
+                "/realms",
+                Json.read(GatewaySpecs.MARKET_REALM.getBytes(StandardCharsets.UTF_8)));
+        admin.sendOk(
+                "POST",
+                "/api_specs",
+                Json.read(GatewaySpecs.MARKET.getBytes(StandardCharsets.UTF_8)));
         HttpRequest.Builder login =
                 request("/oauth/token")
                         .header("authorization", basic("app:app secret"))
@@ -877,205 +567,6 @@ class GatewayIT {
             assertThat(admin.send("POST", "/api_specs", ADMIN, spec).statusCode()).isEqualTo(204);
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /** Loads an API that forwards to the given server, after another one that is down. */
-    private static void loadProxy(String name, String realm, ForwardingCheck server)
-            throws Exception {
-        String spec =
-                """
-    {"id": "NAME", "realm_uri": "REALM",
-     "defaults": {"accepts": ["*/*"], "provides": ["*/*"]},
-     "variables": {"host": ["http://127.0.0.1:1", "http://127.0.0.1:PORT"]},
-     "versions": {"1": {"base_path": "/NAME", "paths": {
-       "/plain/[...]": {"cors": {"origins": ["https://app.test"]},
-         "get": {"action": {"type": "forward", "host": "{{variables.host}}"}},
-         "delete": {"action": {"type": "forward", "host": "{{variables.host}}"}},
-         "post": {"action": {"type": "forward", "host": "{{variables.host}}"}}},
-       "/plain/private/[...]": {"security": {"type": "basic"}, "concurrency": 1,
-         "get": {"action": {"type": "forward", "host": "{{variables.host}}"}}},
-       "/search/:id": {"get": {"action": {"type": "forward", "host": "{{variables.host}}",
-         "path": "/find", "query_string":
-           "id={{request.bindings.id}}&q={{request.query_params.q}}&{{request.query_string}}"}}},
-       "/shaped/[...]": {"post": {
-         "action": {"type": "forward", "host": "{{variables.host}}",
-           "path": "/NAME/shaped/{{request.bindings.path}}"},
-         "response": {"on_result": {"status_code": 200, "body": "{{action.result.body}}",
-           "headers": "{{action.result.headers}}"}}}}}}}}
-    """
-                        .replace("NAME", name)
-                        .replace("REALM", realm)
-                        .replace("PORT", "" + server.port());
-        admin.sendOk("POST", "/api_specs", Json.read(spec.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    /** Returns the request that the upstream server received and the client's response. */
-    private static List<ForwardingCheck.Message> exchange(
-            ForwardingCheck server, int port, String request, List<String> headers, String body)
-            throws IOException {
-        try (Socket socket = ForwardingCheck.send(port, request, headers, body)) {
-            ForwardingCheck.Message response = ForwardingCheck.read(socket.getInputStream());
-            return Arrays.asList(server.requests.poll(), response);
-        }
-    }
-
-    @Test
-    void encodesRequestValuesInUpstreamQuery() throws Exception {
-        try (var server = new ForwardingCheck()) {
-            loadProxy("query", "realm1", server);
-            String request = "GET /query/search/a&b?q=%2B%26x%3D1";
-
-            var messages = exchange(server, router.port("http-public"), request, List.of(), "");
-
-            assertThat(messages.getFirst().startLine())
-                    .contains("/find?id=a%26b&q=%2B%26x%3D1&q=%2B%26x%3D1");
-        }
-    }
-
-    @Test
-    void forwardedMessagesEqualDirectOnes() throws Exception {
-        List<String> targets =
-                List.of(
-                        "a",
-                        "dir/",
-                        "a?",
-                        "a//b//",
-                        "a%2Fb",
-                        "%C3%BC%20+;v=1",
-                        "a?x=1&x=2&y&z=%26+&l[]=1");
-        String binary = "\u0089PNG\u00ff\u00fe\u0000\r\n";
-        Map<List<String>, String> bodies =
-                Map.of(
-                        List.of("content-type: image/png", "accept: image/png"),
-                        binary.repeat(10_000),
-                        List.of("content-type: application/json", "content-encoding: gzip"),
-                        "\u001f\u008b" + binary,
-                        List.of("content-type: application/msgpack"),
-                        "\u0007",
-                        List.of("content-type: text/plain; charset=iso-8859-1"),
-                        "gr\u00fc\u00df",
-                        List.of("content-type: application/x-www-form-urlencoded"),
-                        "a=1&a=2&b=%FC",
-                        List.of("content-type: text/plain", "x-tag: b", "x-tag: a, c", "x-empty:"),
-                        "text");
-        try (var server = new ForwardingCheck()) {
-            loadProxy("same", "realm1", server);
-            for (String route : List.of("POST /same/plain/", "POST /same/shaped/")) {
-                for (String target : targets) {
-                    for (var body : bodies.entrySet()) {
-                        assertForwardedUnchanged(
-                                server, route + target, body.getKey(), body.getValue());
-                    }
-                }
-            }
-            for (String method : List.of("GET", "POST", "DELETE")) {
-                for (String status : List.of("302 Found", "404 Not Found", "502 Bad Gateway")) {
-                    assertForwardedUnchanged(
-                            server,
-                            method + " /same/plain/",
-                            List.of("x-status: " + status, "content-type: image/png"),
-                            binary);
-                }
-            }
-        }
-    }
-
-    private static void assertForwardedUnchanged(
-            ForwardingCheck server, String request, List<String> headers, String body)
-            throws IOException {
-        assertThat(exchange(server, router.port("http-public"), request, headers, body))
-                .as("%s with %s", request, headers)
-                .isEqualTo(exchange(server, server.port(), request, headers, body));
-    }
-
-    private static List<String> handshake(String... additional) {
-        var headers =
-                new ArrayList<>(
-                        List.of(
-                                "connection: Upgrade",
-                                "upgrade: websocket",
-                                "sec-websocket-version: 13",
-                                "sec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==",
-                                "sec-websocket-protocol: chat"));
-        headers.addAll(List.of(additional));
-        return headers;
-    }
-
-    @Test
-    void tunnelsWebSocketInBothDirections() throws Exception {
-        try (var server = new ForwardingCheck()) {
-            loadProxy("tunnel", "realm1", server);
-            int port = router.port("http-public");
-            String request = "GET /tunnel/plain/chat?room=1";
-            assertThat(exchange(server, port, request, handshake(), ""))
-                    .isEqualTo(exchange(server, server.port(), request, handshake(), ""));
-
-            try (Socket socket = ForwardingCheck.send(port, request, handshake(), "")) {
-                InputStream in = socket.getInputStream();
-                assertThat(ForwardingCheck.read(in).startLine()).contains("101");
-                assertThat(in.readNBytes(4))
-                        .asString(StandardCharsets.ISO_8859_1)
-                        .isEqualTo(ForwardingCheck.GREETING);
-                var sent = new byte[8 << 20];
-                new Random(1).nextBytes(sent);
-                var received = new FutureTask<>(() -> in.readNBytes(sent.length));
-                Thread.startVirtualThread(received);
-                socket.getOutputStream().write(sent);
-                assertThat(Arrays.mismatch(received.get(), sent)).isEqualTo(-1);
-            }
-        }
-    }
-
-    private static String handshakeStatus(String path, String... headers) throws IOException {
-        try (Socket socket =
-                ForwardingCheck.send(
-                        router.port("http-public"), "GET " + path, handshake(headers), "")) {
-            return ForwardingCheck.read(socket.getInputStream()).startLine().split(" ")[1];
-        }
-    }
-
-    @Test
-    void authorizesAndLimitsWebSocketTunnels() throws Exception {
-        String realm =
-                """
-    {"uri": "com.tunnels", "authmethods": ["password"],
-     "users": [{"username": "ann", "password": "long secret"}],
-     "sources": [{"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"}]}
-    """;
-        admin.sendOk("POST", "/realms", Json.read(realm.getBytes(StandardCharsets.UTF_8)));
-        String ann =
-                "authorization: Basic "
-                        + Base64.getEncoder()
-                                .encodeToString("ann:long secret".getBytes(StandardCharsets.UTF_8));
-        String path = "/locked/plain/private/chat";
-        try (var server = new ForwardingCheck()) {
-            loadProxy("locked", "com.tunnels", server);
-            assertThat(handshakeStatus(path)).isEqualTo("401");
-            assertThat(handshakeStatus("/locked/plain/private%2Fchat")).isEqualTo("400");
-            assertThat(handshakeStatus(path, ann, "origin: https://other.test")).isEqualTo("403");
-            assertThat(server.requests).isEmpty();
-
-            try (Socket socket =
-                    ForwardingCheck.send(
-                            router.port("http-public"),
-                            "GET " + path,
-                            handshake(ann, "origin: http://localhost"),
-                            "")) {
-                assertThat(ForwardingCheck.read(socket.getInputStream()).startLine())
-                        .contains("101");
-                assertThat(router.metric("patchbay_realm_memory_bytes\\{realm=\"com.tunnels\"}"))
-                        .as("the charge includes the upstream connection")
-                        .isGreaterThan(32 * 1024);
-                assertThat(handshakeStatus(path, ann))
-                        .as("beyond the concurrency limit")
-                        .isEqualTo("503");
-
-                admin.sendOk("DELETE", "/realms/com.tunnels/users/ann", null);
-                assertThat(socket.getInputStream().readAllBytes())
-                        .hasSize(ForwardingCheck.GREETING.length());
-            }
-            RouterProcess.eventually().until(() -> handshakeStatus(path, ann).equals("401"));
         }
     }
 
