@@ -133,35 +133,27 @@ final class Plugins {
     /**
      * Waits until the class loaders of all removed plug-ins have been garbage collected. Otherwise
      * writes a heap dump, because a leak that depends on timing is hard to reproduce.
-     *
-     * @param tolerated the bundles of which one class loader each may remain
      */
-    void awaitLoadersCollected(String... tolerated) {
+    void awaitLoadersCollected() {
         try {
             await().atMost(Duration.ofSeconds(20))
                     .pollInterval(Duration.ofMillis(200))
                     .pollInSameThread()
-                    .untilAsserted(() -> assertThat(uncollectedLoaders(tolerated)).isEmpty());
+                    .untilAsserted(() -> assertThat(uncollectedLoaders()).isEmpty());
         } catch (ConditionTimeoutException e) {
             throw new AssertionError("class loaders have leaked; see " + dumpHeap(), e);
         }
-        List<String> remaining = uncollectedLoaders();
-        if (!remaining.isEmpty()) {
-            System.out.println("Tolerating the leak of " + remaining + "; see " + dumpHeap());
-        }
     }
 
-    private static List<String> uncollectedLoaders(String... tolerated) {
+    private static List<String> uncollectedLoaders() {
         // The serialization cache drops cleared entries only when it is used.
         ObjectStreamClass.lookup(String.class);
         System.gc();
-        var allowances = new ArrayList<>(List.of(tolerated));
         return REMOVED_LOADERS.stream()
                 .map(WeakReference::get)
                 .filter(Objects::nonNull)
                 .distinct()
                 .map(String::valueOf)
-                .filter(loader -> !allowances.remove(loader.split(" ", 2)[0]))
                 .toList();
     }
 

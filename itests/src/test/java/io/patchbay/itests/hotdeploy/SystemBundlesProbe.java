@@ -59,14 +59,7 @@ public final class SystemBundlesProbe {
 
     public void assertNoClassLoaderLeak(BundleContext context) {
         assertThat(Plugins.removedCount()).isPositive();
-        // Known defect: a replaced version of these bundles occasionally stays in memory, for an
-        // unknown reason. Each is replaced several times, so a leak per update still fails.
-        new Plugins(context)
-                .awaitLoadersCollected(
-                        "io.patchbay.bridge",
-                        "io.patchbay.core",
-                        "io.patchbay.store",
-                        "io.patchbay.store.replication");
+        new Plugins(context).awaitLoadersCollected();
     }
 
     private static Path file(BundleContext context, String name) {

@@ -149,8 +149,11 @@ final class ProcedureRegistry implements ManagementCatalog {
         var removal = removals.remove(PluginGuard.guard(ManagementProcedures.class, provider));
         if (removal != null) {
             String message = "the procedure's bundle has stopped; the call may have taken effect";
-            var error = ManagementError.exception(WampError.UNAVAILABLE, message);
-            afterDrain.execute(() -> removal.completeExceptionally(error));
+            // Created here, the stack trace would retain the class loader of the stopping bundle.
+            afterDrain.execute(
+                    () ->
+                            removal.completeExceptionally(
+                                    ManagementError.exception(WampError.UNAVAILABLE, message)));
         }
     }
 
