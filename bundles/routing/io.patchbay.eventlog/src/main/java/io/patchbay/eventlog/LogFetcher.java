@@ -241,14 +241,14 @@ final class LogFetcher {
                         connected,
                         copies,
                         holes,
-                        unconfirmedOf(peer),
+                        holeSpansOf(peer),
                         storage.oldestOrder());
         source.fetchedAtNanos = now;
         source.isOutdated = false;
         peer.send(source.fetch);
     }
 
-    private List<Hole> unconfirmedOf(Peer peer) {
+    private List<Hole> holeSpansOf(Peer peer) {
         var spans = new ArrayList<Hole>();
         for (LogStream stream : storage.streamsOf(peer.origin()).values()) {
             Range span = stream.spanOfHoles();

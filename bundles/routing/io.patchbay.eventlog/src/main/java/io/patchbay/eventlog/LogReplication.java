@@ -57,7 +57,9 @@ final class LogReplication {
     private final LogContext context;
     private final LogCounters counters;
     private final Map<Peer, PeerState> peers = new LinkedHashMap<>();
-    private final Deque<Batch> unconfirmed = new ArrayDeque<>();
+
+    /** The committed publications that are neither acknowledged nor refused, oldest first. */
+    private final Deque<Batch> waiting = new ArrayDeque<>();
 
     private Standing standing;
 
@@ -96,9 +98,15 @@ final class LogReplication {
         /** What the peer has not confirmed in time. Nothing waits for it until it catches up. */
         @Nullable Copy missed;
 
+        /** How far the peer has each stream. */
         List<Copy> confirmed = List.of();
-        List<Hole> unconfirmed = List.of();
+
+        /** Spans the peer's holes in each stream of this node. Nothing in a span is confirmed. */
+        List<Hole> holeSpans = List.of();
+
+        /** The peer's exact holes in all streams, which not every request lists. */
         List<Hole> holes = List.of();
+
         long holesListedAtNanos;
 
         /** Requests that are not urgent list the holes only once per comparison interval. */
@@ -113,7 +121,7 @@ final class LogReplication {
 
         boolean has(Batch batch) {
             return has(batch.stream, batch.end)
-                    && unconfirmed.stream()
+                    && holeSpans.stream()
                             .noneMatch(
                                     hole ->
                                             hole.stream().equals(batch.stream)
@@ -226,7 +234,7 @@ final class LogReplication {
         LogStream own = storage.own();
         long start = batched != null && batched.stream().equals(own.id()) ? batched.end() : 0;
         batched = new Copy(own.id(), own.end(), false);
-        unconfirmed.add(new Batch(own.id(), start, own.end(), deadline, publications));
+        waiting.add(new Batch(own.id(), start, own.end(), deadline, publications));
     }
 
     /** Answers requests, and acknowledges publications. Requires a commit. */
@@ -243,8 +251,8 @@ final class LogReplication {
             standing = Standing.KNOWN;
             context.problems().clear(ProblemKind.HISTORY_ISOLATED, subject());
         }
-        while (!unconfirmed.isEmpty() && !mustWait(unconfirmed.getFirst())) {
-            acknowledge(unconfirmed.removeFirst());
+        while (!waiting.isEmpty() && !mustWait(waiting.getFirst())) {
+            acknowledge(waiting.removeFirst());
         }
     }
 
@@ -266,7 +274,7 @@ final class LogReplication {
             storage.beginEpochAfterLoss();
         }
         state.confirmed = fetch.copies();
-        state.unconfirmed = fetch.unconfirmed();
+        state.holeSpans = fetch.holeSpans();
         long now = context.loop().nanoTime();
         if (state.fetchId != fetch.id()) {
             state.fetchId = fetch.id();
@@ -359,7 +367,18 @@ final class LogReplication {
         return copy.stream().equals(storage.own().id()) && !storage.own().hasSent(copy.end());
     }
 
-    /** Applies the first two rules of the class comment. */
+    /**
+     * Applies the first two rules of the class comment. The first matching row decides:
+     *
+     * <pre>
+     * a majority has the batch                       no
+     * its deadline has passed                        no; marks the peers that lack it as late
+     * this node is still connecting to others        yes
+     * the standing is UNANNOUNCED                    yes
+     * a peer that is not marked as late lacks it     yes
+     * otherwise                                      no
+     * </pre>
+     */
     private boolean mustWait(Batch batch) {
         Nodes nodes = context.nodes();
         int others = nodes.isConnecting() ? nodes.reachable().size() : peers.size();
@@ -430,9 +449,9 @@ final class LogReplication {
 
     /** Fails the publications that still wait, because no confirmation will be processed. */
     void close(WampException cause) {
-        unconfirmed.forEach(
+        waiting.forEach(
                 batch -> batch.publications.forEach(each -> each.completeExceptionally(cause)));
-        unconfirmed.clear();
+        waiting.clear();
         context.problems().clear(ProblemKind.HISTORY_ISOLATED, subject());
         context.problems().clear(ProblemKind.HISTORY_DIFFERS, subject());
     }

@@ -35,8 +35,8 @@ sealed interface ReplicationMessage {
      * @param connectedOrigins the nodes from which the sender fetches their current streams
      * @param copies the streams that the sender has
      * @param holes what the sender lacks within them
-     * @param unconfirmed spans the holes of each of the receiver's streams. Unlike those, it is
-     *     part of every request
+     * @param holeSpans spans the holes of each of the receiver's streams. Unlike those, it is part
+     *     of every request
      * @param oldestOrder see {@link LogStorage#oldestOrder}
      */
     record Fetch(
@@ -46,7 +46,7 @@ sealed interface ReplicationMessage {
             List<Long> connectedOrigins,
             List<Copy> copies,
             List<Hole> holes,
-            List<Hole> unconfirmed,
+            List<Hole> holeSpans,
             long oldestOrder)
             implements ReplicationMessage {}
 
@@ -98,7 +98,7 @@ sealed interface ReplicationMessage {
                 writeList(sink, fetch.connectedOrigins, sink::putLong);
                 writeList(sink, fetch.copies, copy -> write(sink, copy));
                 writeList(sink, fetch.holes, hole -> write(sink, hole));
-                writeList(sink, fetch.unconfirmed, hole -> write(sink, hole));
+                writeList(sink, fetch.holeSpans, hole -> write(sink, hole));
                 sink.putLong(fetch.oldestOrder);
             }
             case Records records -> {
