@@ -30,7 +30,10 @@ final class StartupVerifier implements ReadyCheck {
 
     /** The deployer, as far as the verification needs it. Names are symbolic names. */
     interface Bundles {
-        /** Returns what does not work, or empty while that is unknown. */
+        /**
+         * Returns what does not work. An empty list means that everything works; no list means that
+         * bundles are still starting or being deployed.
+         */
         Optional<List<Failure>> failures();
 
         /** Blocks until the bundles have started or were rejected. */
@@ -71,9 +74,7 @@ final class StartupVerifier implements ReadyCheck {
         if (names.isEmpty()) {
             return;
         }
-        while (bundles.failures().isEmpty()) {
-            Thread.sleep(POLL_INTERVAL);
-        }
+        awaitKnownFailures();
         for (String name : names) {
             if (linksWork(name)) {
                 continue;
@@ -118,11 +119,19 @@ final class StartupVerifier implements ReadyCheck {
         return bundles.failures().filter(all -> all.stream().noneMatch(isRelated)).isPresent();
     }
 
-    private Optional<String> findDefect() {
-        Optional<List<Failure>> failures = bundles.failures();
-        return failures.isEmpty()
-                ? unmetCondition
-                : failures.get().stream().flatMap(failure -> defect(failure).stream()).findFirst();
+    /** Blocks until it is known what does not work, which may be nothing. */
+    private List<Failure> awaitKnownFailures() throws InterruptedException {
+        Optional<List<Failure>> failures;
+        while ((failures = bundles.failures()).isEmpty()) {
+            Thread.sleep(POLL_INTERVAL);
+        }
+        return failures.get();
+    }
+
+    private Optional<String> findDefect() throws InterruptedException {
+        return awaitKnownFailures().stream()
+                .flatMap(failure -> defect(failure).stream())
+                .findFirst();
     }
 
     private Optional<String> defect(Failure failure) {

@@ -32,12 +32,14 @@ record EndpointPaths(String fixedIssuer, String token, String revoke, List<Strin
         List<String> relative = segments(endpoint);
         // The endpoint usually follows the issuer's path, as in /tenant/oauth/token. RFC 8414 puts
         // the metadata before it instead: /.well-known/oauth-authorization-server/tenant.
-        int baseLength = Math.max(0, path.size() - relative.size());
-        boolean isPrefix =
+        int endpointLength = Math.min(relative.size(), path.size());
+        boolean startsWithEndpoint =
                 endpoint.startsWith(LoginEndpoints.WELL_KNOWN)
-                        && path.subList(0, path.size() - baseLength).equals(relative);
+                        && path.subList(0, endpointLength).equals(relative);
         List<String> base =
-                isPrefix ? path.subList(relative.size(), path.size()) : path.subList(0, baseLength);
+                startsWithEndpoint
+                        ? path.subList(endpointLength, path.size())
+                        : path.subList(0, path.size() - endpointLength);
         return request.target().origin()
                 + base.stream().map(segment -> "/" + segment).collect(Collectors.joining());
     }

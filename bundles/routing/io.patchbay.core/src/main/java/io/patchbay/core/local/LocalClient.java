@@ -93,8 +93,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
     @Override
     public CompletionStage<Payload> call(Uri procedure, Dict options, Payload payload) {
         Dict callOptions = options.without("receive_progress");
-        return request(
-                id -> new Message.Call(id, callOptions, procedure, payload),
+        return submit(
+                request ->
+                        request.send(
+                                payload,
+                                id -> new Message.Call(id, callOptions, procedure, payload)),
                 response -> ((Message.Result) response).payload());
     }
 
@@ -107,8 +110,33 @@ final class LocalClient extends InProcessSession implements LocalSession {
     }
 
     /** A request whose future fails with a {@link WampException} if the router rejects it. */
-    private static class Request implements WampClient.ResponseHandler {
+    private class Request implements WampClient.ResponseHandler {
         final CompletableFuture<Message> response = new CompletableFuture<>();
+
+        /** Runs the sender, and fails the request if that throws. Requires the event loop. */
+        void start(Consumer<Request> sender) {
+            if (hasEnded || !session.isOpen()) {
+                onResponse(SESSION_CLOSED);
+                return;
+            }
+            try {
+                sender.accept(this);
+            } catch (RuntimeException e) {
+                response.completeExceptionally(e);
+            }
+        }
+
+        /** Charges the rate limits first, so that a refused request uses no request ID. */
+        void send(Payload payload, LongFunction<Message.Request> message) {
+            chargeRates(payload);
+            client.request(message, this);
+        }
+
+        /** Sends a SUBSCRIBE or REGISTER. */
+        void send(WampClient.EntryHandler entry, LongFunction<Message.Request> message) {
+            chargeRates(Payload.EMPTY);
+            client.request(message, entry, this);
+        }
 
         @Override
         public void onResponse(Message message) {
@@ -145,7 +173,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
                         request = id;
                         return new Message.Call(id, options, procedure, payload);
                     };
-            send(this, call -> client.request(charged(message), call));
+            start(call -> call.send(payload, message));
         }
 
         @Override
@@ -183,8 +211,11 @@ final class LocalClient extends InProcessSession implements LocalSession {
     @Override
     public CompletionStage<Long> publish(Uri topic, Dict options, Payload payload) {
         Dict acknowledged = options.with("acknowledge", true);
-        return request(
-                id -> new Message.Publish(id, acknowledged, topic, payload),
+        return submit(
+                request ->
+                        request.send(
+                                payload,
+                                id -> new Message.Publish(id, acknowledged, topic, payload)),
                 LocalClient::publicationId);
     }
 
@@ -192,20 +223,19 @@ final class LocalClient extends InProcessSession implements LocalSession {
     public CompletionStage<Long> publishIf(
             BooleanSupplier condition, Uri topic, Dict options, Payload payload) {
         Dict acknowledged = options.with("acknowledge", true);
-        LongFunction<Message.Request> message =
-                id -> {
+        Consumer<Request> sender =
+                request -> {
                     if (!condition.getAsBoolean()) {
                         throw new CancellationException();
                     }
-                    return new Message.Publish(id, acknowledged, topic, payload);
+                    request.send(
+                            payload, id -> new Message.Publish(id, acknowledged, topic, payload));
                 };
         var request = new Request();
         CompletionStage<Long> result = request.response.thenApply(LocalClient::publicationId);
-        Runnable publish =
-                () -> send(request, handler -> client.request(charged(message), handler));
         session.execute(
                 () -> {
-                    deferred.add(publish);
+                    deferred.add(() -> request.start(sender));
                     sendDeferred();
                 });
         return result;
@@ -241,9 +271,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
                         revoke(details.integer("subscription", 0));
                     }
                 };
-        LongFunction<Message.Request> message = id -> new Message.Subscribe(id, options, topic);
         return submit(
-                request -> client.request(charged(message), entry, request),
+                request -> request.send(entry, id -> new Message.Subscribe(id, options, topic)),
                 response -> subscribed((Message.Subscribed) response, handler));
     }
 
@@ -273,7 +302,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
             var request = new Request();
             CompletionStage<Void> released =
                     request.response.thenAccept(done -> removeListener(this));
-            session.execute(() -> send(request, this::unsubscribe));
+            session.execute(() -> request.start(this::unsubscribe));
             return released;
         }
 
@@ -326,9 +355,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
                         invoke(handler, invocation);
                     }
                 };
-        LongFunction<Message.Request> message = id -> new Message.Register(id, options, procedure);
         return submit(
-                request -> client.request(charged(message), entry, request),
+                request -> request.send(entry, id -> new Message.Register(id, options, procedure)),
                 response -> registered(((Message.Registered) response).registration()));
     }
 
@@ -351,11 +379,6 @@ final class LocalClient extends InProcessSession implements LocalSession {
         };
     }
 
-    private <T> CompletionStage<T> request(
-            LongFunction<Message.Request> message, Function<Message, T> onResponse) {
-        return submit(request -> client.request(charged(message), request), onResponse);
-    }
-
     /**
      * @param sender passes the request to the client, on the event loop
      * @param onResponse maps the response on the event loop, before any later message is handled
@@ -364,20 +387,8 @@ final class LocalClient extends InProcessSession implements LocalSession {
             Consumer<Request> sender, Function<Message, T> onResponse) {
         var request = new Request();
         CompletionStage<T> result = request.response.thenApply(onResponse);
-        session.execute(() -> send(request, sender));
+        session.execute(() -> request.start(sender));
         return result;
-    }
-
-    private void send(Request request, Consumer<Request> sender) {
-        if (hasEnded || !session.isOpen()) {
-            request.onResponse(SESSION_CLOSED);
-            return;
-        }
-        try {
-            sender.accept(request);
-        } catch (RuntimeException e) {
-            request.response.completeExceptionally(e);
-        }
     }
 
     private boolean sendToRouter(Message.ToRouter message) {
@@ -385,15 +396,6 @@ final class LocalClient extends InProcessSession implements LocalSession {
             route(message);
         }
         return true;
-    }
-
-    /** Charges a request when it is created, so that a refused one uses no request ID. */
-    private LongFunction<Message.Request> charged(LongFunction<Message.Request> factory) {
-        return id -> {
-            Message.Request request = factory.apply(id);
-            chargeRates(request instanceof Message.WithPayload m ? m.payload() : Payload.EMPTY);
-            return request;
-        };
     }
 
     @Override
