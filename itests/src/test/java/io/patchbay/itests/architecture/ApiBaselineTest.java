@@ -60,6 +60,9 @@ class ApiBaselineTest {
         for (JavaClass type :
                 importer.importPackages(
                         "io.patchbay.api", "io.patchbay.wamp", "io.patchbay.testkit")) {
+            if (type.getPackageName().endsWith(".internal")) {
+                continue;
+            }
             if (type.getSimpleName().equals("package-info")) {
                 Object version =
                         type.getAnnotationOfType(VERSIONING + "Version").get("value").orElseThrow();

@@ -6,7 +6,7 @@ import io.patchbay.api.config.Description;
 import io.patchbay.api.config.SettingKey;
 import io.patchbay.api.config.SettingsBinder;
 import io.patchbay.api.config.SettingsFile;
-import io.patchbay.api.config.Units;
+import io.patchbay.api.internal.Units;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.reference.ConfigurationReference;
 

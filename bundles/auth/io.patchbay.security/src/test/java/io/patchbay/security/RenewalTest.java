@@ -14,6 +14,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.token.AccessTokens.Grant;
+import io.patchbay.spi.token.PresentedToken;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -136,7 +137,7 @@ class RenewalTest {
     }
 
     private void revoke(Identity credential) {
-        node.remove(RecordId.of(credential.authentication().token()));
+        node.remove(RecordId.of(PresentedToken.of(credential.authentication()).current()));
     }
 
     private static boolean mayRestart(Session session) {

@@ -168,6 +168,10 @@ public final class FakeRealm implements LocalSessions, EventTaps {
     }
 
     @Override
+    public void reportFailedLogin(
+            Uri realm, String method, ConnectionInfo connection, String reason) {}
+
+    @Override
     public boolean isServing(Uri realm) {
         return true;
     }

@@ -5,7 +5,7 @@ import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.support.binary.LengthPrefixed;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
-import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.internal.InternTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ record LogEntry(StreamId stream, long offset, long end, long order, long index, 
             long time = buffer.getLong();
             long publication = buffer.getLong();
             byte[] name = LengthPrefixed.readBytes(buffer);
-            Uri topic = topics.get(name, 0, name.length);
+            Uri topic = topics.convert(name, 0, name.length);
             var event = new LoggedEvent(publication, time, topic, LengthPrefixed.readBytes(buffer));
             return new LogEntry(stream, record.position(), record.end(), order, index, event);
         } catch (IllegalArgumentException | BufferUnderflowException e) {

@@ -8,7 +8,7 @@ import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.disk.Range;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.internal.InternTable;
 
 import org.jspecify.annotations.Nullable;
 

@@ -68,6 +68,11 @@ public final class RecordingRecordHandler implements RecordHandler {
         lostCount.addAndGet(count);
     }
 
+    @Override
+    public boolean isFull() {
+        return false;
+    }
+
     /** Returns the payloads as UTF-8 strings. */
     public List<String> payloads() {
         return records.stream().map(record -> new String(record.payloadOrEmpty(), UTF_8)).toList();

@@ -16,8 +16,8 @@ import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.DecodeBudget;
 import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.EncodeLimitException;
-import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.StringConverter;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
 
@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -514,14 +513,11 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void internsStrings() {
-        var table = new InternTable<>(16, Function.identity());
+    void passesUtf8ToConverter() {
+        StringConverter<String> converter =
+                (utf8, offset, length) -> new String(utf8, offset, length, StandardCharsets.UTF_8);
         for (String text : List.of("com.example", "", "\"\\\n\u0001", "é日\ud83d\ude00")) {
-            byte[] bytes = write(text);
-            String first = reader(bytes).readString(table);
-
-            assertThat(first).isEqualTo(text);
-            assertThat(reader(bytes).readString(table)).isSameAs(first);
+            assertThat(reader(write(text)).readString(converter)).isEqualTo(text);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.auth.oauth2;
 
 import io.patchbay.api.session.Authentication;
+import io.patchbay.spi.token.PresentedToken;
 import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.spi.token.TokenRecords;
@@ -80,7 +81,7 @@ record OAuthTokenVerifier(TokenAuthority authority) {
                         stored.binding().credentials(),
                         claims.roles(),
                         claims.expiresAt(),
-                        authority.reference(claims.key(), stored.id()));
+                        new PresentedToken(authority.reference(claims.key(), stored.id()), false));
         Dict extra = Dict.of(TokenClaims.CLIENT, stored.client());
         return Optional.of(
                 new TokenSubject(

@@ -9,6 +9,7 @@ import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.ScramKey;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.api.session.Identity;
+import io.patchbay.spi.realm.AutobahnScramPrincipal;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
@@ -17,7 +18,6 @@ import org.osgi.service.component.annotations.Component;
 
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,11 +29,6 @@ import java.util.concurrent.CompletionStage;
 @Component(immediate = true)
 @WampAuthMethod(method = "scram")
 public final class AutobahnScramAuth implements AuthMethod {
-    @Override
-    public Optional<String> dialectOf() {
-        return Optional.of(ScramAuth.NAME);
-    }
-
     @Override
     public Set<CredentialType> requiredCredentials() {
         return Set.of(CredentialType.SCRAM);
@@ -60,7 +55,7 @@ public final class AutobahnScramAuth implements AuthMethod {
             implements AuthExchange {
         @Override
         public CompletionStage<AuthOutcome> start() {
-            ScramKey key = principal.autobahnScram();
+            ScramKey key = key();
             var extra = new LinkedHashMap<String, Object>();
             extra.put("nonce", nonce);
             extra.put("salt", base64(key.salt()));
@@ -74,7 +69,7 @@ public final class AutobahnScramAuth implements AuthMethod {
 
         @Override
         public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
-            ScramKey key = principal.autobahnScram();
+            ScramKey key = key();
             String authMessage =
                     "n=%s,r=%s,r=%s,s=%s,i=%s,c=,r=%s"
                             .formatted(
@@ -92,6 +87,12 @@ public final class AutobahnScramAuth implements AuthMethod {
             return CompletableFuture.completedStage(
                     AuthOutcome.of(
                             valid, principal, CredentialType.SCRAM, identity.withExtra(authextra)));
+        }
+
+        private ScramKey key() {
+            return principal instanceof AutobahnScramPrincipal stored
+                    ? stored.autobahnScram()
+                    : principal.scram();
         }
 
         private static String base64(byte[] bytes) {

@@ -1,7 +1,7 @@
 package io.patchbay.auth.ticket;
 
 import io.patchbay.api.session.Authentication;
-import io.patchbay.api.session.Authentication.TokenRecord;
+import io.patchbay.spi.token.PresentedToken;
 import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.spi.token.TokenBinding;
@@ -67,10 +67,9 @@ record TicketVerifier(TokenAuthority authority) {
     }
 
     /** Only its expiry ends a federated login whose account the provider has disabled. */
-    private TokenRecord reference(Ticket ticket) {
-        TokenRecord stored = authority.reference(ticket.key(), ticket.id());
+    private PresentedToken reference(Ticket ticket) {
         boolean isFederated = ticket.authmethod().equals(Ticket.FEDERATED_AUTHMETHOD);
-        return new TokenRecord(stored.map(), stored.key(), stored.id(), isFederated);
+        return new PresentedToken(authority.reference(ticket.key(), ticket.id()), isFederated);
     }
 
     private Optional<TokenSubject> federatedUser(Uri realm, Ticket ticket) {

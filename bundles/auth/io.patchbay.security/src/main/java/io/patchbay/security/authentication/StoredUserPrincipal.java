@@ -2,12 +2,12 @@ package io.patchbay.security.authentication;
 
 import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.CredentialType;
-import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.ScramKey;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.password.PasswordRecord;
 import io.patchbay.security.realm.Account;
+import io.patchbay.spi.realm.AutobahnScramPrincipal;
 
 import java.util.HexFormat;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /** The principal of a stored user. Missing credentials are replaced with dummy values. */
-final class StoredUserPrincipal implements Principal {
+final class StoredUserPrincipal implements AutobahnScramPrincipal {
 
     private final Account account;
 

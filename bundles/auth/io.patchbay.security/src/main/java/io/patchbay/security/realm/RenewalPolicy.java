@@ -1,17 +1,16 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.session.Authentication;
-import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.token.PresentedToken;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -51,6 +50,14 @@ public final class RenewalPolicy {
         if (!security.effectiveRoles(fresh).containsAll(roles)) {
             return refuse("the credential lacks a role of the session");
         }
+        // The owners are equal, so either both credentials are tokens of the realm or neither is.
+        PresentedToken oldToken = PresentedToken.of(previous);
+        PresentedToken token = PresentedToken.of(next);
+        boolean isReplaced = false;
+        if (oldToken != null && token != null) {
+            isReplaced = security.isSuccessor(oldToken.current(), token.current(), now);
+            token = withPredecessors(token, oldToken, previous.expiresAt(), now);
+        }
         var renewed =
                 new Authentication(
                         next.realm(),
@@ -58,22 +65,19 @@ public final class RenewalPolicy {
                         next.credentials(),
                         roleLimit(current, next, roles),
                         next.expiresAt(),
-                        next.token(),
-                        next.client(),
-                        predecessors(previous, next, now));
+                        token,
+                        next.client());
         // Sessions are closed periodically, and must not escape in between.
         boolean hasExpired =
                 previous.expiresAt() <= now
                         && (policy.closesOnTokenExpiry() || previous.isExpiryEnforced());
-        TokenRecord token = previous.token();
-        boolean isReplaced = token != null && security.isSuccessor(token, next.token(), now);
         if (hasExpired
                 || security.isRevoked(renewed)
-                || (!isReplaced && security.isRevoked(renewed.withToken(token)))
+                || (!isReplaced && oldToken != null && security.isRevoked(oldToken.current()))
                 || (isUser(current) && security.bind(current, session.id()).isEmpty())) {
             return refuse("a credential of the session has expired or was revoked");
         }
-        if (renewed.predecessors().size() > MAX_PREDECESSORS) {
+        if (token != null && token.predecessors().size() > MAX_PREDECESSORS) {
             return new JoinDecision.Rejected(
                     WampError.UNAVAILABLE,
                     "too many earlier credentials of the session are still valid");
@@ -118,16 +122,15 @@ public final class RenewalPolicy {
                         .toList();
     }
 
-    private Map<TokenRecord, Long> predecessors(
-            Authentication previous, Authentication next, long now) {
+    /** Adds the earlier tokens of the session whose revocation must still end it. */
+    private PresentedToken withPredecessors(
+            PresentedToken next, PresentedToken previous, long previousExpiry, long now) {
         var tokens = new HashMap<>(previous.predecessors());
-        if (previous.token() != null) {
-            tokens.put(previous.token(), previous.expiresAt());
-        }
-        tokens.remove(next.token());
+        tokens.put(previous.current(), previousExpiry);
+        tokens.remove(next.current());
         tokens.values().removeIf(expiresAt -> expiresAt <= now);
-        tokens.keySet().removeIf(token -> security.isSuccessor(token, next.token(), now));
-        return tokens;
+        tokens.keySet().removeIf(token -> security.isSuccessor(token, next.current(), now));
+        return new PresentedToken(next.current(), next.isExpiryEnforced(), tokens);
     }
 
     private static boolean isUser(Identity identity) {

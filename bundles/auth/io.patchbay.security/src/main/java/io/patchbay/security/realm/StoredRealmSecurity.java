@@ -3,7 +3,6 @@ package io.patchbay.security.realm;
 import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Authentication;
-import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
@@ -18,7 +17,9 @@ import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.spi.realm.RealmSecurity;
+import io.patchbay.spi.token.PresentedToken;
 import io.patchbay.spi.token.TokenBinding;
+import io.patchbay.spi.token.TokenRecord;
 import io.patchbay.support.log.LogFields;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -174,15 +175,19 @@ public final class StoredRealmSecurity implements RealmSecurity {
     }
 
     boolean isRevoked(Authentication verified) {
-        return (verified.token() != null && records.isRevoked(verified.token()))
-                || verified.predecessors().keySet().stream().anyMatch(records::isRevoked);
+        PresentedToken token = PresentedToken.of(verified);
+        return token != null
+                && (records.isRevoked(token.current())
+                        || token.predecessors().keySet().stream().anyMatch(records::isRevoked));
+    }
+
+    boolean isRevoked(TokenRecord token) {
+        return records.isRevoked(token);
     }
 
     /** Returns whether a session may still exchange a ticket for the one that replaced it. */
-    boolean isSuccessor(TokenRecord previous, @Nullable TokenRecord next, long now) {
-        return next != null
-                && next.key().equals(previous.key())
-                && now < records.renewalDeadline(previous);
+    boolean isSuccessor(TokenRecord previous, TokenRecord next, long now) {
+        return next.key().equals(previous.key()) && now < records.renewalDeadline(previous);
     }
 
     public EffectiveRealmPolicy policy() {

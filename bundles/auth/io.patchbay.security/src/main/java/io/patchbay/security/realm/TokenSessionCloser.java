@@ -2,12 +2,13 @@ package io.patchbay.security.realm;
 
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.Authentication;
-import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.spi.session.SessionTerminator;
 import io.patchbay.spi.store.Change;
+import io.patchbay.spi.token.PresentedToken;
+import io.patchbay.spi.token.TokenRecord;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
@@ -139,10 +140,13 @@ public final class TokenSessionCloser {
                 isChanged.and(records::isRevoked).and(token -> !deferForRenewal(token));
         Predicate<Authentication> isRevoked =
                 verified -> {
-                    TokenRecord token = verified.token();
+                    PresentedToken token = PresentedToken.of(verified);
+                    if (token == null) {
+                        return false;
+                    }
                     // An expired record may be discarded, which is no revocation.
-                    return (token != null && isRemoved.test(token))
-                            || verified.predecessors().entrySet().stream()
+                    return isRemoved.test(token.current())
+                            || token.predecessors().entrySet().stream()
                                     .anyMatch(
                                             old ->
                                                     isRemoved.test(old.getKey())

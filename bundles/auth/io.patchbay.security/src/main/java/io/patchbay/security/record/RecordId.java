@@ -1,10 +1,10 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.auth.TokenKind;
-import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.token.TokenBinding;
 import io.patchbay.spi.token.TokenKey;
+import io.patchbay.spi.token.TokenRecord;
 import io.patchbay.spi.transport.Cidr;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -305,7 +305,7 @@ public record RecordId(String map, String key) implements Comparable<RecordId> {
 
     /** Returns a reference to the ticket or OAuth 2 grant with the given ID in this record. */
     public TokenRecord token(String id) {
-        return new TokenRecord(map, key, id, false);
+        return new TokenRecord(map, key, id);
     }
 
     /** Returns the user of a ticket or OAuth 2 grant. */

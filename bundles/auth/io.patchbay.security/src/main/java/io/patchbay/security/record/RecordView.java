@@ -2,7 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.session.Authentication.TokenRecord;
+import io.patchbay.spi.token.TokenRecord;
 import io.patchbay.spi.token.TokenRecords;
 import io.patchbay.support.spec.Quarantine;
 import io.patchbay.wamp.Uri;

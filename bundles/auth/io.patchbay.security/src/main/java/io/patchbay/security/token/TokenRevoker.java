@@ -3,7 +3,6 @@ package io.patchbay.security.token;
 import io.patchbay.api.auth.ExternalIds;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -14,6 +13,7 @@ import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.repository.SecurityRepository;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.token.TokenBinding;
+import io.patchbay.spi.token.TokenRecord;
 import io.patchbay.spi.token.TokenRecords;
 import io.patchbay.wamp.Uri;
 

@@ -340,6 +340,14 @@ class KafkaConnectorIT {
         var failing =
                 new RecordHandler() {
                     @Override
+                    public boolean isFull() {
+                        return false;
+                    }
+
+                    @Override
+                    public void reportLoss(long count, String cause) {}
+
+                    @Override
                     public CompletionStage<Void> accept(BridgeRecord record) {
                         if (new String(record.payload(), UTF_8).equals("bad")) {
                             throw new IllegalStateException("a fault");
@@ -653,6 +661,14 @@ class KafkaConnectorIT {
         var handler =
                 new RecordHandler() {
                     @Override
+                    public boolean isFull() {
+                        return false;
+                    }
+
+                    @Override
+                    public void reportLoss(long count, String cause) {}
+
+                    @Override
                     public boolean tryReserve(long bytes, Runnable onAvailable) {
                         return room.tryAcquire();
                     }
@@ -699,6 +715,14 @@ class KafkaConnectorIT {
         String topic = KafkaFixture.createTopic(1);
         var failing =
                 new RecordHandler() {
+                    @Override
+                    public boolean isFull() {
+                        return false;
+                    }
+
+                    @Override
+                    public void reportLoss(long count, String cause) {}
+
                     @Override
                     public CompletionStage<Void> accept(BridgeRecord record) {
                         throw new NoClassDefFoundError("gone");

@@ -10,7 +10,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.config.SettingsBinder;
-import io.patchbay.api.config.Units;
+import io.patchbay.api.internal.Units;
 
 import org.jspecify.annotations.Nullable;
 

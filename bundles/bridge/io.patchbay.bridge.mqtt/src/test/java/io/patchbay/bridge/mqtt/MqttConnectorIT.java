@@ -845,6 +845,14 @@ class MqttConnectorIT {
     private static RecordHandler mirror(Function<BridgeRecord, CompletionStage<Void>> delegate) {
         return new RecordHandler() {
             @Override
+            public boolean isFull() {
+                return false;
+            }
+
+            @Override
+            public void reportLoss(long count, String cause) {}
+
+            @Override
             public CompletionStage<Void> accept(BridgeRecord record) {
                 return delegate.apply(record);
             }

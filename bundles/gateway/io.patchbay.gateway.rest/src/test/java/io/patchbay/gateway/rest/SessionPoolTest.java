@@ -72,6 +72,10 @@ class SessionPoolTest {
         }
 
         @Override
+        public void reportFailedLogin(
+                Uri realm, String method, ConnectionInfo connection, String reason) {}
+
+        @Override
         public boolean isServing(Uri realm) {
             return true;
         }

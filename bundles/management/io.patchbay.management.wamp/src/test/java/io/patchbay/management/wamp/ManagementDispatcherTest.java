@@ -78,6 +78,10 @@ class ManagementDispatcherTest {
         }
 
         @Override
+        public void reportFailedLogin(
+                Uri realm, String method, ConnectionInfo connection, String reason) {}
+
+        @Override
         public boolean isServing(Uri realm) {
             return true;
         }

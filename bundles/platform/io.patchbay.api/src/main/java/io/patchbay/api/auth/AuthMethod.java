@@ -5,7 +5,6 @@ import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -30,15 +29,6 @@ public interface AuthMethod {
      */
     default Set<CredentialType> requiredCredentials() {
         return Set.of();
-    }
-
-    /**
-     * Returns the name of the method that this one is a dialect of, or empty if it is none. Realm
-     * settings and session details use that name; only HELLO, CHALLENGE and WELCOME use {@link
-     * #NAME}.
-     */
-    default Optional<String> dialectOf() {
-        return Optional.empty();
     }
 
     /** Returns whether this method can be used for the given realm and connection. */

@@ -44,14 +44,6 @@ public interface Principal {
     ScramKey scram();
 
     /**
-     * Returns the keys for AutobahnPython's SCRAM dialect, which derives them from the Base64 text
-     * of the Argon2 hash. They have the salt and parameters of {@link #scram}.
-     */
-    default ScramKey autobahnScram() {
-        return scram();
-    }
-
-    /**
      * Returns whether a dynamic authenticator, which is a WAMP procedure, decides on this client.
      * For {@code anonymous} and {@code tls}, it has already accepted the client as {@link
      * #identity}.

@@ -31,15 +31,13 @@ public interface RecordHandler {
      *
      * @param cause what happened to which records; must not contain secrets or payload data
      */
-    default void reportLoss(long count, String cause) {}
+    void reportLoss(long count, String cause);
 
     /**
      * Returns whether the handler's buffer is full. This becomes true before {@link Source#pause}
      * is called, so a source that can produce records quickly checks it before each fetch.
      */
-    default boolean isFull() {
-        return false;
-    }
+    boolean isFull();
 
     /**
      * Reserves memory for the next record, for a source that knows its size before it reads it. The

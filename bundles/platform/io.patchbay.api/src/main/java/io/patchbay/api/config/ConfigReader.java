@@ -1,5 +1,6 @@
 package io.patchbay.api.config;
 
+import io.patchbay.api.internal.Units;
 import io.patchbay.wamp.ValueFormatter;
 import io.patchbay.wamp.format.LetterCase;
 
@@ -249,8 +250,7 @@ public final class ConfigReader {
      * Returns a required integer in the inclusive range.
      *
      * <p>If the key ends in the word {@code ms}, {@code s}, {@code bytes} or {@code bytes_max}, the
-     * value may have a {@linkplain Units unit} and is converted: {@code timeout.ms = 30s} yields
-     * 30000.
+     * value may have a unit and is converted: {@code timeout.ms = 30s} yields 30000.
      */
     public long getLong(String key, long min, long max) {
         String lastWord = key.substring(key.replace('_', '.').lastIndexOf('.') + 1);
@@ -263,15 +263,16 @@ public final class ConfigReader {
     }
 
     /**
-     * Returns a {@linkplain Units#parseSize size} in bytes in the inclusive range, or the default
-     * if the value is absent or blank.
+     * Returns a size in bytes in the inclusive range, or the default if the value is absent or
+     * blank. The units are {@code B} (the default), {@code KiB}, {@code MiB} and {@code GiB}.
      */
     public long getSize(String key, long defaultValue, long min, long max) {
         return isBlank(key) ? defaultValue : number(key, "bytes", min, max);
     }
 
     /**
-     * Returns a {@linkplain Units#parseDuration duration}, or the default if it is absent or blank.
+     * Returns a duration, or the default if it is absent or blank. The units are {@code ms} (the
+     * default), {@code s}, {@code m}, {@code h} and {@code d}.
      */
     public Duration getDuration(String key, Duration defaultValue) {
         return isBlank(key)

@@ -1,5 +1,6 @@
 package io.patchbay.api.config;
 
+import io.patchbay.api.internal.Units;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.format.LetterCase;

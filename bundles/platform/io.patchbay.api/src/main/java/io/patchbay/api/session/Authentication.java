@@ -3,9 +3,9 @@ package io.patchbay.api.session;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
-import java.util.Map;
 
 /**
  * The facts that a realm verified when it admitted an {@link Identity}. Later decisions use this
@@ -21,13 +21,10 @@ import java.util.Map;
  *     permits all groups of the user
  * @param expiresAt the expiry of the presented ticket or token, in seconds since the epoch, or
  *     {@link #NO_EXPIRY}. It limits the session and the tickets that the session issues
- * @param token the stored record of the presented ticket or token; null if the realm did not issue
- *     the credential, and in copies on other nodes
+ * @param token refers to the presented ticket or token; null if the realm did not issue the
+ *     credential, and in copies on other nodes
  * @param client the application to which the credential was issued; empty if it names none, and in
  *     copies on other nodes
- * @param predecessors the tickets and grants that the session presented before it was renewed, each
- *     with the time until which its revocation ends the session, in seconds since the epoch; empty
- *     in copies on other nodes
  */
 public record Authentication(
         Uri realm,
@@ -35,15 +32,13 @@ public record Authentication(
         String credentials,
         @Nullable List<String> roleLimit,
         long expiresAt,
-        @Nullable TokenRecord token,
-        String client,
-        Map<TokenRecord, Long> predecessors) {
+        @Nullable Token token,
+        String client) {
     /** The value of {@code expiresAt} that sets no limit. Exact in every serializer. */
     public static final long NO_EXPIRY = 1L << 53;
 
     public Authentication {
         roleLimit = roleLimit == null ? null : List.copyOf(roleLimit);
-        predecessors = Map.copyOf(predecessors);
     }
 
     /** Creates the record of a login with a credential that names no client. */
@@ -53,8 +48,8 @@ public record Authentication(
             String credentials,
             @Nullable List<String> roleLimit,
             long expiresAt,
-            @Nullable TokenRecord token) {
-        this(realm, account, credentials, roleLimit, expiresAt, token, "", Map.of());
+            @Nullable Token token) {
+        this(realm, account, credentials, roleLimit, expiresAt, token, "");
     }
 
     /** Creates the record of a login without a ticket or token of the realm. */
@@ -68,14 +63,14 @@ public record Authentication(
     }
 
     /**
-     * A reference to a stored ticket or OAuth 2 grant. Contains no usable credentials.
-     *
-     * @param map the store map
-     * @param key the key in that map
-     * @param id distinguishes the ticket or grant from a later one with the same key
-     * @param isExpiryEnforced see {@link Authentication#isExpiryEnforced}
+     * The realm's reference to a ticket or OAuth 2 grant that it has issued. It is opaque to
+     * plug-ins, and contains no usable credentials.
      */
-    public record TokenRecord(String map, String key, String id, boolean isExpiryEnforced) {}
+    @ProviderType
+    public interface Token {
+        /** See {@link Authentication#isExpiryEnforced}. */
+        boolean isExpiryEnforced();
+    }
 
     /**
      * Returns whether the session ends at {@code expiresAt} even in a realm that lets sessions
@@ -86,17 +81,16 @@ public record Authentication(
     }
 
     /** Returns a copy that refers to the given ticket or grant. */
-    public Authentication withToken(@Nullable TokenRecord presented) {
+    public Authentication withToken(@Nullable Token presented) {
         return new Authentication(
-                realm, account, credentials, roleLimit, expiresAt, presented, client, predecessors);
+                realm, account, credentials, roleLimit, expiresAt, presented, client);
     }
 
     /**
      * Returns a copy with the given client. Only a credential of that client renews the session.
      */
     public Authentication withClient(String id) {
-        return new Authentication(
-                realm, account, credentials, roleLimit, expiresAt, token, id, predecessors);
+        return new Authentication(realm, account, credentials, roleLimit, expiresAt, token, id);
     }
 
     /**

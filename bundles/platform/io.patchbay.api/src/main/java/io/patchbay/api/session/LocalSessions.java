@@ -79,8 +79,7 @@ public interface LocalSessions {
      * @param reason may quote the client, because it is shortened and sanitized; must not contain
      *     secrets
      */
-    default void reportFailedLogin(
-            Uri realm, String method, ConnectionInfo connection, String reason) {}
+    void reportFailedLogin(Uri realm, String method, ConnectionInfo connection, String reason);
 
     /**
      * Returns whether this node serves the clients of a realm. It does not while it starts or

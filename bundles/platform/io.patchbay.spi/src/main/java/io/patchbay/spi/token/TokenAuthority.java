@@ -1,7 +1,6 @@
 package io.patchbay.spi.token;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.session.Authentication.TokenRecord;
 import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Uri;
 

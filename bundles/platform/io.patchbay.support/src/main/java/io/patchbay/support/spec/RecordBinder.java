@@ -2,7 +2,7 @@ package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.config.Units;
+import io.patchbay.api.internal.Units;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Uri;

@@ -2,8 +2,8 @@ package io.patchbay.wamp.codec;
 
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
-import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.internal.InternTable;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

@@ -13,11 +13,11 @@ import io.patchbay.wamp.format.DecodeLimitException;
 import io.patchbay.wamp.format.EncodeBudget;
 import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.Format;
-import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
+import io.patchbay.wamp.internal.InternTable;
 
 import org.jspecify.annotations.Nullable;
 

@@ -162,9 +162,9 @@ public abstract class BinaryReader implements ValueReader {
     }
 
     @Override
-    public <T> T readKey(InternTable<T> table) {
+    public <T> T readKey(StringConverter<T> converter) {
         consumeTextKey();
-        return table.get(content, contentOffset, contentLength);
+        return converter.convert(content, contentOffset, contentLength);
     }
 
     @Override
@@ -178,9 +178,9 @@ public abstract class BinaryReader implements ValueReader {
     }
 
     @Override
-    public <T> T readString(InternTable<T> table) {
+    public <T> T readString(StringConverter<T> converter) {
         consumeString();
-        return table.get(content, contentOffset, contentLength);
+        return converter.convert(content, contentOffset, contentLength);
     }
 
     @Override

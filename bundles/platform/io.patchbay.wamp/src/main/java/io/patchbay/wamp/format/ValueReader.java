@@ -94,9 +94,9 @@ public interface ValueReader {
      */
     String readKey();
 
-    /** Reads a map key, which must be a string, and interns it in the table. */
-    default <T> T readKey(InternTable<T> table) {
-        return readString(table);
+    /** Reads a map key, which must be a string, and converts it. */
+    default <T> T readKey(StringConverter<T> converter) {
+        return readString(converter);
     }
 
     void readNull();
@@ -114,8 +114,8 @@ public interface ValueReader {
 
     String readString();
 
-    /** Reads a string and interns it in the table. */
-    <T> T readString(InternTable<T> table);
+    /** Reads a string and converts it. */
+    <T> T readString(StringConverter<T> converter);
 
     byte[] readBinary();
 

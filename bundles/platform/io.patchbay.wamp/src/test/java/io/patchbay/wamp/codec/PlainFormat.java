@@ -2,8 +2,8 @@ package io.patchbay.wamp.codec;
 
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.Format;
-import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.StringConverter;
 import io.patchbay.wamp.format.ValueKind;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
@@ -241,9 +241,9 @@ public final class PlainFormat implements Format {
         }
 
         @Override
-        public <T> T readString(InternTable<T> table) {
+        public <T> T readString(StringConverter<T> converter) {
             byte[] bytes = content(ValueKind.STRING);
-            return table.get(bytes, 0, bytes.length);
+            return converter.convert(bytes, 0, bytes.length);
         }
 
         @Override

@@ -118,9 +118,12 @@ public final class HandshakeService {
 
     /** An authentication method with its {@code authmethod} name. */
     record NamedMethod(String name, AuthMethod method) {
-        /** Returns the name under which realms know the method. */
+        /**
+         * Returns the name under which realms and session details know the method. AutobahnPython
+         * offers its dialect of WAMP-SCRAM as {@code scram}, which only the handshake uses.
+         */
         String canonicalName() {
-            return method.dialectOf().orElse(name);
+            return name.equals("scram") ? "wamp-scram" : name;
         }
     }
 

@@ -13,6 +13,8 @@ import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.Feature;
+import io.patchbay.spi.token.PresentedToken;
+import io.patchbay.spi.token.TokenRecord;
 import io.patchbay.spi.traffic.SessionCounters;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.log.LogFields;
@@ -175,7 +177,9 @@ public final class RouterSession implements Session, FlowControlled {
         long bytes = identity.authid().length() + identity.authextra().heapSize() + roleBytes;
         if (verified != null) {
             bytes += verified.client().length();
-            for (Authentication.TokenRecord token : verified.predecessors().keySet()) {
+        }
+        if (verified != null && verified.token() instanceof PresentedToken presented) {
+            for (TokenRecord token : presented.predecessors().keySet()) {
                 bytes += PREDECESSOR_BYTES + token.key().length();
             }
         }

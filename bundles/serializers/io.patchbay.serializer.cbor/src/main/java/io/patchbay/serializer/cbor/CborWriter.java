@@ -2,7 +2,7 @@ package io.patchbay.serializer.cbor;
 
 import io.patchbay.wamp.format.BinaryWriter;
 import io.patchbay.wamp.format.ByteArrayAccess;
-import io.patchbay.wamp.format.SizeBackpatcher;
+import io.patchbay.wamp.internal.SizeBackpatcher;
 
 import java.math.BigInteger;
 

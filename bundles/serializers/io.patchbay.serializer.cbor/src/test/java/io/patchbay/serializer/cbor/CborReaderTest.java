@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.testkit.DiagnosticNotation;
-import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.internal.InternTable;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.patchbay.serializer.json;
 import io.patchbay.wamp.format.Ambiguity;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.EncodeBudget;
-import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.StringConverter;
 import io.patchbay.wamp.format.ValueKind;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
@@ -360,9 +360,9 @@ final class JsonReader implements ValueReader {
     }
 
     @Override
-    public <T> T readString(InternTable<T> table) {
+    public <T> T readString(StringConverter<T> converter) {
         loadText();
-        return text.intern(table);
+        return text.convert(converter);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.patchbay.serializer.json;
 
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.EncodeBudget;
-import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.format.StringConverter;
 import io.patchbay.wamp.format.ValueWriter;
 
 import java.nio.ByteBuffer;
@@ -155,8 +155,8 @@ final class JsonStringDecoder {
         return new String(content, offset, length, StandardCharsets.UTF_8);
     }
 
-    <T> T intern(InternTable<T> table) {
-        return table.get(content, offset, length);
+    <T> T convert(StringConverter<T> converter) {
+        return converter.convert(content, offset, length);
     }
 
     void writeTo(ValueWriter writer) {

@@ -22,7 +22,7 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
 import io.patchbay.wamp.format.BinaryWriter;
 import io.patchbay.wamp.format.ByteArrayAccess;
-import io.patchbay.wamp.format.SizeBackpatcher;
+import io.patchbay.wamp.internal.SizeBackpatcher;
 
 import java.math.BigInteger;
 

@@ -1,4 +1,4 @@
-package io.patchbay.wamp.format;
+package io.patchbay.wamp.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,13 +41,13 @@ class InternTableTest {
         for (String text : texts) {
             byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
 
-            assertThat(table.get(utf8, 0, utf8.length))
+            assertThat(table.convert(utf8, 0, utf8.length))
                     .isEqualTo(new String(utf8, StandardCharsets.UTF_8));
         }
     }
 
     private String get(String text) {
         byte[] utf8 = ("<" + text + ">").getBytes(StandardCharsets.UTF_8);
-        return table.get(utf8, 1, utf8.length - 2);
+        return table.convert(utf8, 1, utf8.length - 2);
     }
 }

@@ -1,4 +1,9 @@
-package io.patchbay.wamp.format;
+package io.patchbay.wamp.internal;
+
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.EncodeBudget;
+import io.patchbay.wamp.format.EncodeLimitException;
+import io.patchbay.wamp.format.ValueReader;
 
 import java.util.Arrays;
 

@@ -1,4 +1,7 @@
-package io.patchbay.wamp.format;
+package io.patchbay.wamp.internal;
+
+import io.patchbay.wamp.format.ByteArrayAccess;
+import io.patchbay.wamp.format.StringConverter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +13,7 @@ import java.util.function.Function;
  * A direct-mapped cache of objects created from short UTF-8 strings. A hit requires neither
  * decoding nor allocation; a miss evicts the entry in its slot. Not thread-safe.
  */
-public final class InternTable<T> {
+public final class InternTable<T> implements StringConverter<T> {
     private static final int MAX_KEY_BYTES = 128;
     private static final long HASH_MULTIPLIER = 0x9e37_79b9_7f4a_7c15L;
 
@@ -29,7 +32,8 @@ public final class InternTable<T> {
 
     /** Returns the cached or newly created object for the bytes, which must be valid UTF-8. */
     @SuppressWarnings("unchecked") // All values come from the factory.
-    public T get(byte[] data, int offset, int length) {
+    @Override
+    public T convert(byte[] data, int offset, int length) {
         if (length > MAX_KEY_BYTES) {
             return factory.apply(new String(data, offset, length, StandardCharsets.UTF_8));
         }
@@ -45,11 +49,6 @@ public final class InternTable<T> {
         keys[slot] = Arrays.copyOfRange(data, offset, offset + length);
         values[slot] = created;
         return created;
-    }
-
-    /** Creates the object for an already decoded string, bypassing the cache. */
-    public T get(String text) {
-        return factory.apply(text);
     }
 
     private static int hash(byte[] data, int offset, int length) {

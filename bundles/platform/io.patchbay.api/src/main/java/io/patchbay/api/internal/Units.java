@@ -1,4 +1,4 @@
-package io.patchbay.api.config;
+package io.patchbay.api.internal;
 
 import java.time.Duration;
 import java.util.Map;

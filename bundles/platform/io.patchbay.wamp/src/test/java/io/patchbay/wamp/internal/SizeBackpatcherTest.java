@@ -1,6 +1,8 @@
-package io.patchbay.wamp.format;
+package io.patchbay.wamp.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.wamp.format.ByteSink;
 
 import org.junit.jupiter.api.Test;
 
@@ -99,7 +101,7 @@ class SizeBackpatcherTest {
     }
 
     private void write(String text) {
-        sink.putAscii(text);
+        text.chars().forEach(sink::put);
     }
 
     private String written() {
