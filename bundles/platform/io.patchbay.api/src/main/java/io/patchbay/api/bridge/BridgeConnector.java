@@ -73,10 +73,7 @@ import java.util.Set;
  */
 @ConsumerType
 public interface BridgeConnector {
-    /**
-     * The service property that holds the connector name, in lower case, such as {@code kafka}. In
-     * a Bondy specification, {@code bondy_kafka_bridge} refers to {@code kafka}.
-     */
+    /** The service property that holds the connector name, in lower case, such as {@code kafka}. */
     String NAME = "patchbay.bridge.connector";
 
     /**
