@@ -41,8 +41,9 @@ class ClusteringPageIT {
                     blocks.get(3).replaceAll("(?m)^bin/patchbay \\S+ \\S+", "$0 --name n1");
             // A node remembers its port offset and seeds.
             String restart = "bin/patchbay stop --name n2\nbin/patchbay start --name n2\n";
+            String stopWithoutName = "if bin/patchbay stop; then exit 1; fi\n";
             String start = blocks.get(0).replace("18086", port);
-            run(installation, port, start + restart + inspect + blocks.get(1));
+            run(installation, port, start + restart + stopWithoutName + inspect + blocks.get(1));
             run(installation, port, blocks.get(2));
 
             assertThat(installation.base().resolve("nodes/n2/log/console.log"))

@@ -10,6 +10,7 @@ import static io.patchbay.traffic.Rows.NODE;
 import static io.patchbay.traffic.Rows.REALM;
 import static io.patchbay.traffic.Rows.SEARCH;
 
+import io.patchbay.support.log.ClientFailure.Kind;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
@@ -80,6 +81,10 @@ final class FailureReport implements Report {
         }
         String kind = arguments.string(KIND, "");
         Predicate<String> contains = ManagementCall.searchFilter(arguments.string(SEARCH, ""));
+        if (kind.isEmpty() && arguments.string(SEARCH, "").isEmpty()) {
+            // A GOODBYE is no failure. It matters only to someone who looks for a lost session.
+            rows.removeIf(row -> Rows.nameOf(Kind.GOODBYE).equals(row.get(KIND)));
+        }
         return newest(
                 rows.stream()
                         .filter(row -> kind.isEmpty() || kind.equals(row.get(KIND)))

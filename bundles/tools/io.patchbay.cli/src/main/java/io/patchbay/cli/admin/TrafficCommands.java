@@ -49,7 +49,7 @@ public final class TrafficCommands {
             Option.of(
                     "--kind",
                     "KIND",
-                    "Show only connection, login, denial, disconnect or goodbye.");
+                    "Show only connection, login, denial, disconnect or goodbye, which is otherwise omitted.");
 
     private static final Table SESSIONS =
             Table.of(

@@ -2,6 +2,7 @@ package io.patchbay.cli.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Environment;
@@ -131,9 +132,19 @@ public record LocalInstance(Path base) {
                 .toList();
     }
 
-    private String nodeHint() {
-        List<String> nodes =
-                list("nodes").stream().map(node -> String.valueOf(node.getFileName())).toList();
+    /** Returns the names of the running nodes in {@code nodes/}. */
+    public List<String> runningNodes() throws IOException {
+        var names = new ArrayList<String>();
+        for (Path node : list("nodes")) {
+            if (Files.isDirectory(node) && new LocalInstance(node).process().isPresent()) {
+                names.add(String.valueOf(node.getFileName()));
+            }
+        }
+        return names;
+    }
+
+    private String nodeHint() throws IOException {
+        List<String> nodes = runningNodes();
         return nodes.isEmpty()
                 ? "Run 'patchbay start', or "
                 : "Select one of the nodes " + String.join(", ", nodes) + " with --name, or ";

@@ -139,6 +139,8 @@ public final class LifecycleCommands {
         Optional<ProcessHandle> process = router.instance().process();
         if (process.isPresent()) {
             router.stop(process.get());
+        } else {
+            requireNoNamedNodes(router.instance());
         }
         invocation
                 .terminal()
@@ -151,7 +153,19 @@ public final class LifecycleCommands {
         if (process.isPresent()) {
             printRunning(invocation, instance, process.get().pid());
         } else {
+            requireNoNamedNodes(instance);
             printStopped(invocation, instance.recordedPid());
+        }
+    }
+
+    /** "Patchbay is not running" would be false while other nodes of the installation are. */
+    private static void requireNoNamedNodes(LocalInstance instance) throws IOException {
+        List<String> nodes = instance.runningNodes();
+        if (!nodes.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.UNREACHABLE,
+                    "only named nodes are running",
+                    "Select one of the nodes " + String.join(", ", nodes) + " with --name.");
         }
     }
 
