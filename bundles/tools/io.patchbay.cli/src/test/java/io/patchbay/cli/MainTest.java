@@ -146,11 +146,13 @@ class MainTest {
     }
 
     @Test
-    void doesNotReportNamedNodesAsStopped() throws Exception {
+    void suggestsNoNodeThatIsStopped() throws Exception {
         Files.createDirectories(base.resolve("nodes/n1"));
 
         assertThat(execute(false, "cluster status")).isEqualTo(3);
-        assertThat(err.toString()).contains("no unnamed router is running", "n1 with --name");
+        assertThat(err.toString())
+                .contains("no router is running")
+                .doesNotContain("n1 with --name");
     }
 
     @Test

@@ -364,7 +364,8 @@ public final class IntegrationCommands {
                         .onAllNodes()
                         .example("orders --id n1:1")
                         .query("ids", DEAD_LETTER)
-                        .done("Dead letters replayed: {result}. Any that fail again return to the list."),
+                        .done(
+                                "Dead letters replayed: {result}. Any that fail again return to the list."),
                 delete("purge", path, "Delete dead letters.")
                         .onAllNodes()
                         .example("orders")

@@ -6,7 +6,6 @@ import static io.patchbay.cli.admin.AdminRequest.group;
 import static io.patchbay.cli.admin.AdminRequest.post;
 import static io.patchbay.cli.admin.AdminRequest.put;
 
-import java.util.List;
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
@@ -22,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -199,11 +199,14 @@ public final class NodeCommands {
     private static Object bundles(AdminRequest.Call call) throws IOException {
         boolean showsAll = call.invocation().has(ALL_BUNDLES);
         List<?> shown =
-                Nodes.grouped(call, "name", "version", "sha256", "state", "location", "reason").stream()
+                Nodes.grouped(call, "name", "version", "sha256", "state", "location", "reason")
+                        .stream()
                         .filter(bundle -> showsAll || isDeployed(bundle) || hasProblem(bundle))
                         .toList();
         if (shown.isEmpty() && call.invocation().terminal().isInteractive()) {
-            call.invocation().terminal().info("There are no plug-ins in deploy/. --all lists the platform's bundles.");
+            call.invocation()
+                    .terminal()
+                    .info("There are no plug-ins in deploy/. --all lists the platform's bundles.");
         }
         return shown;
     }

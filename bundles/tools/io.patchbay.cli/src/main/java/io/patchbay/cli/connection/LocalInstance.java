@@ -2,7 +2,6 @@ package io.patchbay.cli.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayList;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Environment;
@@ -16,6 +15,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +102,7 @@ public record LocalInstance(Path base) {
     public String url(Option urlOption, String... kinds) throws IOException {
         String alternative = "use " + urlOption.name() + " or --context for another router.";
         if (process().isEmpty()) {
-            String router = list("nodes").isEmpty() ? "router" : "unnamed router";
+            String router = runningNodes().isEmpty() ? "router" : "unnamed router";
             throw new CommandException(
                     ExitCode.UNREACHABLE,
                     "no " + router + " is running in " + base,
