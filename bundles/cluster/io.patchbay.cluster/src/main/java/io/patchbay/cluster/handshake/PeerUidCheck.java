@@ -123,8 +123,12 @@ final class PeerUidCheck {
      */
     private static Optional<Socket> find(
             SocketTable table, InetSocketAddress source, InetSocketAddress destination) {
+        // This runs on an event loop, and the table has a row for each client of the host.
+        String port = ":%04X ".formatted(source.getPort());
+        String otherPort = ":%04X ".formatted(destination.getPort());
         try (Stream<String> lines = table.lines()) {
-            return lines.map(line -> line.trim().split("\\s+"))
+            return lines.filter(line -> line.contains(port) && line.contains(otherPort))
+                    .map(line -> line.trim().split("\\s+"))
                     .filter(fields -> fields.length > 9)
                     .filter(fields -> matches(fields[1], source) && matches(fields[2], destination))
                     .map(
