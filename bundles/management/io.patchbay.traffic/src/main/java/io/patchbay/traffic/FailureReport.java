@@ -10,12 +10,12 @@ import static io.patchbay.traffic.Rows.NODE;
 import static io.patchbay.traffic.Rows.REALM;
 import static io.patchbay.traffic.Rows.SEARCH;
 
-import io.patchbay.support.log.ClientFailure.Kind;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.support.log.ClientFailure;
+import io.patchbay.support.log.ClientFailure.Kind;
 import io.patchbay.wamp.Dict;
 
 import java.util.ArrayList;

@@ -13,8 +13,8 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>{@code String}, {@code boolean}, {@code int}, {@code long}, {@code double}, {@code Uri} and
- *       {@code java.net.URI}. An integer is a size in bytes if its default or maximum has a
- *       unit, as in {@code 16MiB} or {@code 0B}.
+ *       {@code java.net.URI}. An integer is a size in bytes if its default or maximum has a unit,
+ *       as in {@code 16MiB} or {@code 0B}.
  *   <li>{@code Duration}. Durations and sizes other than 0 require a unit.
  *   <li>{@code Path}, which is resolved against the base directory.
  *   <li>{@code byte[]}, which is binary data or text in UTF-8.

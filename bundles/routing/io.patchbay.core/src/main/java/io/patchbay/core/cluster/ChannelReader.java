@@ -18,6 +18,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -222,10 +223,16 @@ final class ChannelReader {
             var event = (Message.Publish) message;
             if (!channel.remoteSenders.tryDispatch(publisher, event)) {
                 byte[] encoded = Arrays.copyOfRange(data, bodyOffset, bodyOffset + bodyLength);
-                channel.remoteSenders.queue(publisher, event, format, encoded);
+                MessageCodec codec = channel.loopState.codecs().of(format);
+                channel.remoteSenders.queue(
+                        publisher,
+                        event,
+                        encoded.length,
+                        () -> (Message.Publish) codec.decodeTrusted(encoded, 0, encoded.length));
             }
         } else if (frameType == FrameType.QUERY) {
-            handleQuery(realm, session, (Message.Call) message);
+            Runnable query = () -> handleQuery(realm, session, (Message.Call) message);
+            channel.loopState.incrementalTasks().runInTurn(realm.uri(), query);
         } else if (frameType == FrameType.CALL_REJECTED) {
             onCallRejected(realm, (Message.Error) message);
         } else {
@@ -269,7 +276,9 @@ final class ChannelReader {
 
     private void handle(Realm realm, long session, Message message) {
         switch (message) {
-            case Message.Publish m -> { // a gap event, or a retained event to synchronize
+            case Message.Publish m when m.topic().equals(EventGaps.TOPIC) ->
+                    channel.remoteSenders.publishGap(realm, m);
+            case Message.Publish m -> { // a retained event to synchronize
                 var publisher = new RemoteFlowControl(channel, realm, session);
                 realm.broker().receive(channel.counters(), publisher, m, channel.index == 0);
             }

@@ -127,9 +127,8 @@ final class EventGaps {
     }
 
     private void reportLocally(Realm realm, long discarded) {
-        var publisher = new RemoteFlowControl(channel, realm, 0);
-        Message.Publish event = MissedEvents.gapEvent(channel.peerNode.node().name(), discarded);
-        realm.broker().receive(channel.counters(), publisher, event, true);
+        String node = channel.peerNode.node().name();
+        channel.remoteSenders.publishGap(realm, MissedEvents.gapEvent(node, discarded));
     }
 
     /** Reports the loss at once, because a peer that has crashed never will. */

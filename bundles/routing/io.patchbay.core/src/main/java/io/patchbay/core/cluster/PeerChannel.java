@@ -193,16 +193,29 @@ final class PeerChannel implements ResumableChannelHandler {
         }
     }
 
-    /** Sends a query to the peer on behalf of a session. */
+    /**
+     * Sends a query to the peer on behalf of a session.
+     *
+     * @param isLongPoll whether the peer may delay its answer, so that no other query must wait for
+     *     it
+     */
     void query(
-            Realm realm, long session, Message.Call request, Consumer<@Nullable Message> callback) {
+            Realm realm,
+            long session,
+            Message.Call request,
+            boolean isLongPoll,
+            Consumer<@Nullable Message> callback) {
         if (peerNode.isClosed()) {
             callback.accept(null);
-        } else {
+            return;
+        }
+        if (isLongPoll) {
             pendingQueries.send(realm, session, request, callback);
-            if (isSuspended) {
-                pendingQueries.failAll(); // the peer still gets the query if the channel resumes
-            }
+        } else {
+            pendingQueries.sendInOrder(realm, session, request, callback);
+        }
+        if (isSuspended) {
+            pendingQueries.failAll(); // the peer still gets the query if the channel resumes
         }
     }
 

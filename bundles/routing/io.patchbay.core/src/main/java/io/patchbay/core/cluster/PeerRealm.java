@@ -345,7 +345,7 @@ final class PeerRealm implements RemoteDealer {
                     }
                     callback.accept(response);
                 };
-        channel.loop().execute(() -> channel.query(realm, caller.id(), request, onAnswered));
+        channel.loop().execute(() -> channel.query(realm, caller.id(), request, false, onAnswered));
     }
 
     @Override
@@ -354,7 +354,8 @@ final class PeerRealm implements RemoteDealer {
         if (channel == null || !peerNode.isReady()) {
             callback.accept(null);
         } else {
-            channel.loop().execute(() -> channel.query(realm, Ids.random(), request, callback));
+            channel.loop()
+                    .execute(() -> channel.query(realm, Ids.random(), request, true, callback));
         }
     }
 }

@@ -5,8 +5,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Message.Publish;
-import io.patchbay.wamp.codec.MessageCodec;
-import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -15,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * Pauses the peer's senders on one channel, and dispatches their events. Confined to the channel's
@@ -28,7 +29,7 @@ import java.util.Queue;
  */
 final class RemoteSenders {
     /** The size of a waiting event without its encoding. */
-    private static final int WAITING_EVENT_BYTES = 64;
+    private static final int WAITING_EVENT_BYTES = 80;
 
     private static final Duration BACKLOG_RETRY_DELAY = Duration.ofMillis(50);
 
@@ -38,8 +39,10 @@ final class RemoteSenders {
     /** The senders for which the peer has got a PAUSE, and no RESUME yet. */
     private final Map<RemoteFlowControl, PausedSender> paused = new HashMap<>();
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record WaitingEvent(long publisher, Format format, byte[] encoded) {}
+    /**
+     * @param bytes what is charged for the event
+     */
+    private record WaitingEvent(long publisher, int bytes, Supplier<Publish> decoder) {}
 
     RemoteSenders(PeerChannel channel) {
         this.channel = channel;
@@ -78,17 +81,36 @@ final class RemoteSenders {
     }
 
     /** Queues the encoding of an event, or counts the event as dropped if there is no memory. */
-    void queue(RemoteFlowControl publisher, Publish event, Format format, byte[] encoded) {
-        if (!publisher.handOffMemory().tryHoldEvent(WAITING_EVENT_BYTES + encoded.length)) {
+    void queue(
+            RemoteFlowControl publisher,
+            Publish event,
+            int encodedBytes,
+            Supplier<Publish> decoder) {
+        int bytes = WAITING_EVENT_BYTES + encodedBytes;
+        if (!publisher.handOffMemory().tryHoldEvent(bytes)) {
             refuse(publisher, event);
             return;
         }
         PausedSender sender = paused.computeIfAbsent(queueOf(publisher), PausedSender::new);
-        sender.events.add(new WaitingEvent(publisher.session(), format, encoded));
+        sender.events.add(new WaitingEvent(publisher.session(), bytes, decoder));
         if (!publisher.equals(sender.handle)) {
             pause(publisher);
         }
         sender.proceed();
+    }
+
+    /**
+     * Publishes a gap event after the waiting meta events, which would otherwise undo what a
+     * subscriber reloads because of it.
+     */
+    void publishGap(Realm realm, Publish gap) {
+        var publisher = new RemoteFlowControl(channel, realm, 0);
+        PausedSender sender = paused.get(publisher);
+        if (sender == null || sender.events.isEmpty()) {
+            realm.broker().receive(channel.counters(), publisher, gap, true);
+        } else {
+            sender.events.add(new WaitingEvent(0, 0, () -> gap));
+        }
     }
 
     private void dispatch(RemoteFlowControl publisher, Publish event) {
@@ -109,11 +131,19 @@ final class RemoteSenders {
         }
     }
 
-    /** Dispatches the waiting events at once, so that those of a new channel cannot overtake. */
+    /**
+     * Dispatches the waiting events for as long as their realm has time, and drops the rest, which
+     * those of a new channel could overtake.
+     */
     void onChannelClosed() {
         for (PausedSender sender : List.copyOf(paused.values())) {
             while (!sender.events.isEmpty()) {
-                turns.runInTurn(sender.handle.realm(), sender::dispatchNext);
+                Uri realm = sender.handle.realm();
+                if (turns.mayRunNow(realm)) {
+                    turns.runInTurn(realm, () -> sender.removeNext(this::dispatch));
+                } else {
+                    sender.removeNext(this::refuse);
+                }
             }
         }
     }
@@ -158,7 +188,7 @@ final class RemoteSenders {
                     && !events.isEmpty()
                     && !memory.isBacklogged()
                     && !turns.isTurnOver()) {
-                dispatchNext();
+                removeNext(RemoteSenders.this::dispatch);
             }
             endTurn();
             return false;
@@ -169,14 +199,12 @@ final class RemoteSenders {
             proceed();
         }
 
-        private void dispatchNext() {
+        private void removeNext(BiConsumer<RemoteFlowControl, Publish> action) {
             WaitingEvent event = events.remove();
-            byte[] encoded = event.encoded;
-            memory.releaseEvent(WAITING_EVENT_BYTES + encoded.length);
+            memory.releaseEvent(event.bytes);
             RemoteFlowControl publisher = handle.withSession(event.publisher);
             try {
-                MessageCodec codec = channel.loopState.codecs().of(event.format);
-                dispatch(publisher, (Publish) codec.decodeTrusted(encoded, 0, encoded.length));
+                action.accept(publisher, event.decoder.get());
             } catch (RuntimeException e) {
                 channel.failed(e);
             }

@@ -108,6 +108,11 @@ public final class MetaApi implements RealmMetaApi {
     }
 
     @Override
+    public void onJoined(RouterSession session) {
+        testaments.pauseUntilPublished(session);
+    }
+
+    @Override
     public void releaseMemory() {
         testaments.releaseMemory();
         presence.closeOutdatedHost();

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -66,6 +67,10 @@ final class Testaments {
 
     /** Is charged for the replicas. It refuses them rather than have local sessions shed. */
     private final MemoryAccount replicaMemory;
+
+    /** Completes when the testaments that now wait for the realm's turn have been published. */
+    private volatile CompletableFuture<Void> waitingPublished =
+            CompletableFuture.completedFuture(null);
 
     private record Replica(SessionTestaments testaments, long bytes) {
         EventLoopExecutor loop() {
@@ -198,12 +203,34 @@ final class Testaments {
         RouterSession session = testaments.session;
         bySession.remove(session.id());
         Runnable releaseMemory = session.memory().account().retain();
+        var published = new CompletableFuture<Void>();
         Runnable task =
                 () -> {
-                    releaseMemory.run();
-                    publishAndDeleteReplica(testaments);
+                    try {
+                        publishAndDeleteReplica(testaments);
+                    } finally {
+                        releaseMemory.run();
+                        published.complete(null);
+                    }
                 };
         session.loopState().runOrQueue(session.realm(), task);
+        if (!published.isDone()) {
+            synchronized (this) {
+                waitingPublished = CompletableFuture.allOf(waitingPublished, published);
+            }
+        }
+    }
+
+    /**
+     * Makes a new session wait for the testaments of those that have ended. Otherwise a client that
+     * reconnects could publish "online" before its testament says "offline".
+     */
+    void pauseUntilPublished(RouterSession session) {
+        CompletableFuture<Void> published = waitingPublished;
+        if (!published.isDone() && !session.isTrusted()) {
+            session.pause();
+            published.thenRun(session::resumeLater);
+        }
     }
 
     private void publishAndDeleteReplica(SessionTestaments testaments) {

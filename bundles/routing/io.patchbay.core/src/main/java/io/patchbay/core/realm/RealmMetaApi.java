@@ -19,6 +19,9 @@ public interface RealmMetaApi extends BuiltInProcedures {
      */
     boolean handleNodeQuery(RouterSession surrogate, Message.Call message);
 
+    /** Called on the event loop of a session that has joined, before its first message. */
+    void onJoined(RouterSession session);
+
     /** Stops charging the state held for other nodes, because the realm is closing. */
     void releaseMemory();
 

@@ -102,6 +102,7 @@ public final class RealmSession implements OutboundQueue.GapListener {
             session.counters().sessionsOpened.increment();
         }
         RequestTrace.of(session, 0, 0, null).step(TraceStep.Kind.JOINED, "");
+        realm.meta().onJoined(session);
         realm.listener().joined(session);
     }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -380,6 +381,29 @@ class ClusterTest {
         nodes.client(0).publish(TOPIC, "old session");
 
         assertThat(subscriber.received(Message.Event.class)).isEmpty();
+    }
+
+    @Test
+    void limitsTheUnansweredQueriesOfARealm() {
+        long remoteSession = nodes.client(1).session();
+        var callers = new ArrayList<TestClient>();
+        for (int i = 0; i < 2 * PendingNodeQueries.MAX_IN_FLIGHT_PER_REALM; i++) {
+            callers.add(nodes.client(0));
+        }
+        List<InMemoryChannel> channels = nodes.get(0).channels();
+        channels.forEach(channel -> channel.other().freeze());
+        List<byte[]> frames = nodes.recordFrames();
+
+        callers.forEach(caller -> caller.call("wamp.session.get", remoteSession));
+        nodes.settle();
+
+        int peers = 2;
+        assertThat(frames)
+                .filteredOn(frame -> frame[0] == FrameType.QUERY)
+                .hasSize(peers * PendingNodeQueries.MAX_IN_FLIGHT_PER_REALM);
+        channels.forEach(channel -> channel.other().unfreeze());
+        nodes.settle();
+        callers.forEach(caller -> caller.next(Message.Result.class));
     }
 
     @Test

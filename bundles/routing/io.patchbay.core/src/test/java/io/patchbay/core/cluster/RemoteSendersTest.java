@@ -144,6 +144,19 @@ class RemoteSendersTest {
     }
 
     @Test
+    void closedChannelDropsTheWaitingEventsOfABusyRealm() {
+        publishBeforePause(List.of("first", "second"));
+        nodes.settle();
+        useUpTimeOfRealm();
+
+        nodes.disconnectAll();
+        receiver.advance(Duration.ofSeconds(1));
+
+        assertThat(received()).isEmpty();
+        assertThat(receiver.counters().eventsDropped.sum()).isEqualTo(2);
+    }
+
+    @Test
     void closedChannelDeliversItsWaitingEvents() {
         publishBeforePause(List.of("first", "second"));
         assertThat(received()).isEmpty();

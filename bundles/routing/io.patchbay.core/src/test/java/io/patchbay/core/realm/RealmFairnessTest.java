@@ -29,7 +29,7 @@ class RealmFairnessTest {
     private static final Dict RETAIN = Dict.of("retain", true);
     private static final Dict REPLAY = Dict.of("get_retained", true).with("match", "wildcard");
 
-    private final RouterKit kit = new RouterKit();
+    private final RouterKit kit = new RouterKit(2);
     private final TestClient busy = kit.connect();
     private final TestClient quiet = kit.connect();
 
@@ -125,6 +125,31 @@ class RealmFairnessTest {
 
         assertThat(quiet.received(Message.Event.class)).hasSize(1);
         assertThat(publications.sum()).isGreaterThan(before);
+    }
+
+    @Test
+    void clientThatReconnectsDoesNotOvertakeItsTestament() {
+        quiet.subscribe("status");
+        TestClient leaving = kit.join();
+        leaving.call("wamp.session.add_testament", "status", List.of("offline"), Map.of());
+        kit.settle();
+        kit.state(0)
+                .incrementalTasks()
+                .runInTurn(kit.realm().uri(), () -> kit.loop(0).spend(Duration.ofSeconds(1)));
+        kit.realm().session(leaving.session()).shutDown(WampError.KILLED, Dict.EMPTY);
+        kit.loop(0).step();
+
+        TestClient returned = kit.connect(1, RouterKit.JSON);
+        returned.send(new Message.Hello(kit.realm().uri(), TestClient.ALL_ROLES));
+        returned.send(new Message.Publish(1, RETAIN, Uri.of("status"), Payload.of("online")));
+        while (kit.loop(1).step()) {
+            // The loop of the testament does not run yet.
+        }
+        kit.advance(Duration.ofMinutes(1));
+
+        assertThat(quiet.received(Message.Event.class))
+                .extracting(event -> event.payload().args().getFirst())
+                .containsExactly("offline", "online");
     }
 
     @Test
