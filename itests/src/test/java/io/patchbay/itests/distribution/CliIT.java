@@ -88,6 +88,9 @@ class CliIT {
             assertThat(http.send(console, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
         }
         eventually().until(() -> cli.run("bridge dead-letter list orders").contains("422"));
+        assertThat(cli.run("session list")).contains("alice", "shop");
+        assertThat(cli.run("contract list")).contains("com.example.order");
+        eventually().until(() -> cli.run("history subscriptions").contains("receipts"));
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.patchbay.cli.wamp.Arguments;
 import io.patchbay.cli.wamp.Credentials;
 import io.patchbay.cli.wamp.WampErrorException;
 import io.patchbay.cli.wamp.WampSession;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.crypto.RandomSecrets;
 
 import java.io.IOException;
@@ -51,10 +52,14 @@ public final class Demo {
     /** The share of requests that fail on purpose, as one in so many. */
     private static final int FAILURE_PERIOD = 25;
 
+    /** The number of requests from one read of the event history to the next. */
+    private static final int HISTORY_PERIOD = 10;
+
     private final Random random = new Random();
     private final AtomicLong orders = new AtomicLong();
     private final Set<String> rejectedEvents = ConcurrentHashMap.newKeySet();
     private final AtomicLong deliveries = new AtomicLong();
+    private String position = "";
 
     private Demo() {}
 
@@ -87,8 +92,9 @@ public final class Demo {
             serveChat(demo);
             demo.start(Map.of("PATCHBAY_ADMIN_PASSWORD", password));
             URI url = URI.create(demo.instance().url(Connection.URL, "websocket"));
-            try (WampSession shop = join(url);
-                    WampSession customer = join(url)) {
+            configure(url, password);
+            try (WampSession shop = join(url, REALM, "shop", password);
+                    WampSession customer = join(url, REALM, "alice", password)) {
                 provideServices(shop);
                 customer.subscribe(
                         PREFIX + "order.", Map.of("match", "prefix"), (details, event) -> {});
@@ -104,10 +110,10 @@ public final class Demo {
                 if (!demo.isDestroyed()) {
                     throw e;
                 }
-            } catch (WampErrorException e) {
-                throw CommandException.failure(
-                        "the sample services failed to start: " + e.getMessage());
             }
+        } catch (WampErrorException e) {
+            throw CommandException.failure(
+                    "the sample services failed to start: " + e.getMessage());
         } finally {
             webhook.stop(0);
         }
@@ -121,8 +127,25 @@ public final class Demo {
         demo.write("io.patchbay.staticfiles-chat.cfg", "directory = web\npath = /chat\n");
     }
 
-    private static WampSession join(URI url) throws IOException, InterruptedException {
-        return WampSession.open(url, Optional.empty(), REALM, Credentials.ANONYMOUS, TIMEOUT);
+    /** Sets the passwords and loads the contracts, which also gives the audit log some entries. */
+    private static void configure(URI url, String password)
+            throws IOException, InterruptedException {
+        try (WampSession admin = join(url, RealmDirectory.MASTER.toString(), "admin", password)) {
+            for (String user : List.of("shop", "alice")) {
+                var change = new Arguments(List.of(REALM, user, password), Map.of());
+                admin.call("bondy.user.change_password", Map.of(), change, progress -> {});
+            }
+            Object contracts = Values.parse(TemporaryInstance.resource("contracts.json"));
+            admin.call("bondy.interface.load", Map.of(), Arguments.of(contracts), progress -> {});
+        }
+    }
+
+    private static WampSession join(URI url, String realm, String user, String password)
+            throws IOException, InterruptedException {
+        var credentials =
+                new Credentials(
+                        Map.of("authmethods", List.of("password"), "authid", user), password);
+        return WampSession.open(url, Optional.empty(), realm, credentials, TIMEOUT);
     }
 
     private void provideServices(WampSession shop) throws IOException, InterruptedException {
@@ -165,10 +188,24 @@ public final class Demo {
                         : step % 2 == 0 ? "order" : "menu";
         String item = List.copyOf(PRICES.keySet()).get(random.nextInt(PRICES.size()));
         try {
+            if (step % HISTORY_PERIOD == 0) {
+                readOrders(customer);
+            }
             customer.call(PREFIX + procedure, Map.of(), Arguments.of(item), progress -> {});
         } catch (WampErrorException e) {
             // Refunds are denied on purpose, and the user may revoke further permissions.
         }
+    }
+
+    /** Advances a durable subscription, which acknowledges the events of the previous read. */
+    private void readOrders(WampSession customer) throws IOException, InterruptedException {
+        Map<String, Object> options =
+                position.isEmpty()
+                        ? Map.of("name", "receipts", "start", "earliest")
+                        : Map.of("name", "receipts", "after", position, "wait", 0);
+        var read = new Arguments(List.of(PREFIX + "order.created"), options);
+        Arguments result = customer.call("wamp.history.read", Map.of(), read, progress -> {});
+        position = Values.text(result.args().getFirst(), "position");
     }
 
     /** Rejects some events once, so that they become dead letters whose replay succeeds. */
@@ -193,6 +230,7 @@ public final class Demo {
                 """
 
             Log in to the console as admin with the password %s
+            In its playground, the user alice has the same password.
 
             Open the chat in two browser tabs: http://%s/chat/
 

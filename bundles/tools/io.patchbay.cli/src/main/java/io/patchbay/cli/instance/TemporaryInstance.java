@@ -45,10 +45,12 @@ final class TemporaryInstance implements AutoCloseable {
         environment = new Environment(parent.home(), base, merged, parent.terminal());
         router = new RouterProcess(environment, new LocalInstance(base));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
+        String loopback = "host = 127.0.0.1\nport = 0\n";
         for (String listener :
-                List.of("http-public", "http-admin", "transport.rawsocket-default", "cluster")) {
-            write("io.patchbay." + listener + ".cfg", "host = 127.0.0.1\nport = 0\n");
+                List.of("http-public", "http-admin", "transport.rawsocket-default")) {
+            write("io.patchbay." + listener + ".cfg", loopback);
         }
+        write("io.patchbay.cluster.cfg", loopback + "node.name = demo\n");
         write("realms.json", resource("realms.json"));
     }
 
