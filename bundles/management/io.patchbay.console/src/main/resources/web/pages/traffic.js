@@ -139,8 +139,8 @@ export const trafficPage = {
       isLive: true,
       view: () => loaded(totals, (data) => html`
         ${totalFigures(realm, data)}
-        ${totalCharts(data)}
         ${quotaCard(realm, data)}
+        ${totalCharts(data)}
         ${nodeTotals(data)}`),
     };
   },
