@@ -111,6 +111,7 @@ nav:
           - Bundle lifecycle: reference/deployment.md
           - Bridge failures: reference/bridge-failures.md
           - Links and mappings: reference/bridges.md
+          - Connectors and converters: reference/connectors.md
           - Cluster behavior: reference/clustering.md
           - What has been tested: reference/tested.md
       - WAMP:

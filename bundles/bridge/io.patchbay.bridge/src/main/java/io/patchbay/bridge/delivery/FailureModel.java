@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a failure is the fault of its record. This is the table in {@code
- * docs/guides/bridges.md}. Not thread-safe.
+ * Decides whether a failure is the fault of its record. The rules are specified in {@code
+ * docs/reference/bridge-failures.md}. Not thread-safe.
  *
  * <p>One answer rarely tells: a server returns the same error for a bad record as for a broken
  * database. The model therefore compares records. A record becomes a <em>suspect</em> when it
