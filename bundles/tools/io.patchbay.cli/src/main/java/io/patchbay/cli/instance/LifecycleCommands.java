@@ -153,8 +153,11 @@ public final class LifecycleCommands {
         if (process.isPresent()) {
             printRunning(invocation, instance, process.get().pid());
         } else {
-            requireNoNamedNodes(instance);
-            printStopped(invocation, instance.recordedPid());
+            Optional<Long> crashed = instance.recordedPid();
+            if (crashed.isEmpty() && !invocation.has(Option.JSON)) {
+                requireNoNamedNodes(instance);
+            }
+            printStopped(invocation, crashed);
         }
     }
 
