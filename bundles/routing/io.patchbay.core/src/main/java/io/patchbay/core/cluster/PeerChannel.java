@@ -216,6 +216,9 @@ final class PeerChannel implements ResumableChannelHandler {
         }
         if (isSuspended) {
             pendingQueries.failAll(); // the peer still gets the query if the channel resumes
+        } else if (protocol.host.isDraining()) {
+            // A node that stops does not wait for answers, and its testaments must be withdrawn.
+            pendingQueries.sendWaiting();
         }
     }
 
@@ -297,7 +300,6 @@ final class PeerChannel implements ResumableChannelHandler {
 
     @Override
     public void closed() {
-        remoteSenders.onChannelClosed();
         antiEntropy.stop();
         peerNode.close();
         advertiser.acknowledgements.onUnresponsive();

@@ -113,6 +113,11 @@ public final class PeerNodes implements ClusterPeerView {
                         .anyMatch(i -> advertisers[i].retainedEvents().isShared(realm, nanos));
     }
 
+    /** Returns whether the same process of a peer has connected again. */
+    synchronized boolean hasSuccessor(PeerNode peer) {
+        return peers.stream().anyMatch(other -> other != peer && other.node().equals(peer.node()));
+    }
+
     /** Notifies the realms that the peer can now be queried. */
     void onPeerReachable(PeerNode peer) {
         realms.get().all().forEach(realm -> realm.meta().onNodeReachable(peer.node()));

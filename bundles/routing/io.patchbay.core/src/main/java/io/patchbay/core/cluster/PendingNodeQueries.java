@@ -111,12 +111,18 @@ final class PendingNodeQueries {
         }
     }
 
+    /** Sends the waiting queries regardless of the limit. */
+    void sendWaiting() {
+        var copy = new HashMap<>(windows);
+        copy.forEach((realm, window) -> advance(realm, window, Integer.MAX_VALUE));
+    }
+
     /**
      * Completes all outstanding queries with {@code null}. The waiting ones are sent first, because
      * the peer still needs those about testaments if the channel resumes.
      */
     void failAll() {
-        Map.copyOf(windows).forEach((realm, window) -> advance(realm, window, Integer.MAX_VALUE));
+        sendWaiting();
         queries.drain(query -> query.complete(null));
     }
 }

@@ -5,16 +5,13 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Message.Publish;
-import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -114,8 +111,9 @@ final class RemoteSenders {
     }
 
     private void dispatch(RemoteFlowControl publisher, Publish event) {
-        if (publisher.handOffMemory().isFull()) {
-            refuse(publisher, event); // no subscriber could get it
+        boolean isDeliverable = !publisher.handOffMemory().isFull() && !isSuperseded();
+        if (!isDeliverable && !event.topic().equals(EventGaps.TOPIC)) {
+            refuse(publisher, event);
         } else {
             Broker broker = publisher.localRealm().broker();
             broker.receive(channel.counters(), publisher, event, isOrdered());
@@ -132,20 +130,12 @@ final class RemoteSenders {
     }
 
     /**
-     * Dispatches the waiting events for as long as their realm has time, and drops the rest, which
-     * those of a new channel could overtake.
+     * Waiting events outlast their channel, because a node that stops has sent its last ones, such
+     * as testaments. They are dropped once those of a new channel could overtake them.
      */
-    void onChannelClosed() {
-        for (PausedSender sender : List.copyOf(paused.values())) {
-            while (!sender.events.isEmpty()) {
-                Uri realm = sender.handle.realm();
-                if (turns.mayRunNow(realm)) {
-                    turns.runInTurn(realm, () -> sender.removeNext(this::dispatch));
-                } else {
-                    sender.removeNext(this::refuse);
-                }
-            }
-        }
+    private boolean isSuperseded() {
+        return channel.peerNode.isClosed()
+                && channel.protocol.peerNodes.hasSuccessor(channel.peerNode);
     }
 
     private final class PausedSender {
@@ -188,7 +178,7 @@ final class RemoteSenders {
                     && !events.isEmpty()
                     && !memory.isBacklogged()
                     && !turns.isTurnOver()) {
-                removeNext(RemoteSenders.this::dispatch);
+                dispatchNext();
             }
             endTurn();
             return false;
@@ -199,12 +189,12 @@ final class RemoteSenders {
             proceed();
         }
 
-        private void removeNext(BiConsumer<RemoteFlowControl, Publish> action) {
+        private void dispatchNext() {
             WaitingEvent event = events.remove();
             memory.releaseEvent(event.bytes);
             RemoteFlowControl publisher = handle.withSession(event.publisher);
             try {
-                action.accept(publisher, event.decoder.get());
+                dispatch(publisher, event.decoder.get());
             } catch (RuntimeException e) {
                 channel.failed(e);
             }

@@ -12,6 +12,8 @@ import io.patchbay.wamp.Message;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -143,26 +145,20 @@ class RemoteSendersTest {
         assertThat(publisher.connection().isReading()).isTrue();
     }
 
-    @Test
-    void closedChannelDropsTheWaitingEventsOfABusyRealm() {
-        publishBeforePause(List.of("first", "second"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waitingEventsOutlastTheirChannelUntilThePeerReconnects(boolean reconnects) {
+        List<RemoteFlowControl> handles = publishBeforePause(List.of("first", "second"));
         nodes.settle();
-        useUpTimeOfRealm();
-
         nodes.disconnectAll();
+        if (reconnects) {
+            nodes.connectAll();
+        }
+
+        handles.forEach(RemoteFlowControl::resumeLater);
+
+        assertThat(received()).isEqualTo(reconnects ? List.of() : List.of("first", "second"));
+        assertThat(receiver.counters().eventsDropped.sum()).isEqualTo(reconnects ? 2 : 0);
         receiver.advance(Duration.ofSeconds(1));
-
-        assertThat(received()).isEmpty();
-        assertThat(receiver.counters().eventsDropped.sum()).isEqualTo(2);
-    }
-
-    @Test
-    void closedChannelDeliversItsWaitingEvents() {
-        publishBeforePause(List.of("first", "second"));
-        assertThat(received()).isEmpty();
-
-        nodes.disconnectAll();
-
-        assertThat(received()).containsExactly("first", "second");
     }
 }
