@@ -84,7 +84,7 @@ class MqttIT {
                                 specs.add(
                                         example.group(1)
                                                 .replaceAll(
-                                                        "(?<=\"(name|bridge)\": \")mqtt",
+                                                        "(?<=\"(name|link)\": \")mqtt",
                                                         "link" + specs.size())));
         router =
                 RouterProcess.in(folder)

@@ -16,7 +16,7 @@ final class Assignments {
     /** The fields of realms, users, groups, links and mappings that take arbitrary text. */
     private static final Pattern TEXT_FIELD =
             Pattern.compile(
-                    "name|username|password|description|bridge|(\\w+_)?uri"
+                    "name|username|password|description|link|(\\w+_)?uri"
                             + "|(match|action)\\.(realm|topic|procedure|authid)|(action\\.)?headers\\..+");
 
     /** The fields with application data, in which the router does not convert between types. */
