@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** An endpoint on a manual loop, and its HTTP clients. JSON is written with single quotes. */
 abstract class McpFixture {
@@ -100,19 +101,15 @@ abstract class McpFixture {
         private final List<Contract> contracts = new ArrayList<>();
         private final List<Consumer<Uri>> listeners = new ArrayList<>();
 
-        void add(Contract.Kind kind, String uri, MatchPolicy match, String extensions) {
+        private static Contract contract(
+                Contract.Kind kind, String uri, MatchPolicy match, String extensions) {
             var any = PayloadSchema.ANY;
-            add(
-                    new Contract(
-                            kind,
-                            Uri.of(uri),
-                            match,
-                            "",
-                            any,
-                            any,
-                            List.of(),
-                            false,
-                            map(extensions)));
+            return new Contract(
+                    kind, Uri.of(uri), match, "", any, any, List.of(), false, map(extensions));
+        }
+
+        void add(Contract.Kind kind, String uri, MatchPolicy match, String extensions) {
+            add(contract(kind, uri, match, extensions));
         }
 
         void add(Contract... added) {
@@ -121,9 +118,10 @@ abstract class McpFixture {
         }
 
         void add(Contract.Kind kind, String... uris) {
-            for (String uri : uris) {
-                add(kind, uri, MatchPolicy.EXACT, "{}");
-            }
+            add(
+                    Stream.of(uris)
+                            .map(uri -> contract(kind, uri, MatchPolicy.EXACT, "{}"))
+                            .toArray(Contract[]::new));
         }
 
         @Override

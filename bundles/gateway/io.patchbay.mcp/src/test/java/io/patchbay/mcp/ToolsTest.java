@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 class ToolsTest extends McpFixture {
     private static final String ADD = "{'name':'add'}";
@@ -59,9 +60,9 @@ class ToolsTest extends McpFixture {
 
     @Test
     void listsInPages() {
-        for (int i = 0; i < 500; i++) {
-            catalog.add(Kind.PROCEDURE, "p" + i);
-        }
+        catalog.add(
+                Kind.PROCEDURE,
+                IntStream.range(0, 500).mapToObj(i -> "p" + i).toArray(String[]::new));
 
         JsonNode first = ann.result("tools/list", "{}");
         JsonNode second = ann.result("tools/list", "{'cursor':" + first.get("nextCursor") + "}");
