@@ -21,7 +21,6 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -59,7 +58,7 @@ class BridgeLifecycleIT {
         archiver = mqtt.subscribe("archive", folder.resolve("archive.txt"));
         router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
         router.deploy(CONNECTOR);
-        configureLink("127.0.0.1");
+        configure();
         router.start();
     }
 
@@ -129,7 +128,7 @@ class BridgeLifecycleIT {
     void linkChange() throws Exception {
         publishBacklog();
         router.markLog();
-        configureLink("localhost");
+        configureWithHost("localhost", source("realm1"), sink("realm1"));
         router.awaitLog("Link mqtt is open");
 
         assertNothingLost();
@@ -232,12 +231,13 @@ class BridgeLifecycleIT {
     }
 
     private static void configure(Object... mappings) throws IOException {
-        replace(router.etc("bridges.json"), Json.write(Map.of("mappings", List.of(mappings))));
+        configureWithHost("127.0.0.1", mappings);
     }
 
-    private static void configureLink(String host) throws IOException {
-        String setting = "link.mqtt.endpoint = " + host + ":" + mqtt.port();
-        replace(router.etc(BRIDGE + ".cfg"), setting.getBytes(StandardCharsets.UTF_8));
+    private static void configureWithHost(String host, Object... mappings) throws IOException {
+        var link = Map.of("name", "mqtt", "endpoint", host + ":" + mqtt.port());
+        var file = Map.of("links", List.of(link), "mappings", List.of(mappings));
+        replace(router.etc("bridges.json"), Json.write(file));
     }
 
     private static void replace(Path file, byte[] content) throws IOException {

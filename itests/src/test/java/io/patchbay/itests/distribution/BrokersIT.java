@@ -54,13 +54,14 @@ class BrokersIT {
     private static final String BONDY_SPEC =
             """
             {"id": "main", "meta": {},
+             "links": [{"name": "kafka", "endpoints": "%s", "topics": {"wamp_events": "orders"}}],
              "mappings": [{
                "link": "kafka", "meta": {"description": "Orders"},
                "match": {"realm": "realm1", "topic": "com.example.orders",
                  "options": {"match": "exact"}},
                "action": {"type": "produce_sync", "topic": "{{kafka.topics.wamp_events}}",
                  "key": "{{event.args |> nth(2)}}", "value": "{{event.args |> head}}",
-                 "options": {"client_id": "default", "acknowledge": true, "required_acks": "all",
+                 "options": {"acknowledge": true, "required_acks": "all",
                    "partition": null, "encoding": "json",
                    "partitioner": {"algorithm": "fnv32a", "value": "{{event.args |> nth(2)}}"}}}}]}
             """;
@@ -148,16 +149,8 @@ class BrokersIT {
         kafka.createTopic("orders", 3);
         try (RouterProcess router = RouterProcess.in(folder);
                 var consumer = new KafkaTopics(kafka).read("orders")) {
-            String[] endpoint = kafka.plainEndpoint().split(":");
             Files.writeString(
-                    router.etc("io.patchbay.bridge.cfg"),
-                    """
-                    link.kafka.enabled = on
-                    link.kafka.clients.default.endpoints = [{"%s", %s}]
-                    link.kafka.topics.wamp_events = orders
-                    """
-                            .formatted(endpoint[0], endpoint[1]));
-            Files.writeString(router.etc("bridges.json"), BONDY_SPEC);
+                    router.etc("bridges.json"), BONDY_SPEC.formatted(kafka.plainEndpoint()));
             assertLosslessRedeploy(router, KAFKA, "kafka", consumer::values);
         }
     }

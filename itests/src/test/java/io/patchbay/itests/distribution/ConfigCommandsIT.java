@@ -84,7 +84,7 @@ class ConfigCommandsIT {
 
     @Test
     void showsOriginOfEachValueAndRedactsSecrets() throws Exception {
-        Files.writeString(instance.etc("io.patchbay.bridge.cfg"), "link.mqtt.password = hidden");
+        Files.writeString(instance.etc("io.patchbay.relay.cfg"), "relay.hub.password = hidden");
         Files.writeString(instance.etc("io.patchbay.http-public.cfg"), "allowed.hosts = shop");
 
         assertThat(cli.withEnv("PATCHBAY_ADMIN_PORT", "9000").run("config show").lines())
@@ -92,7 +92,7 @@ class ConfigCommandsIT {
                         "io.patchbay.http-admin.cfg\tport\t$PATCHBAY_ADMIN_PORT\t9000",
                         "io.patchbay.http-admin.cfg\tconnections.max\tfile\t1000",
                         "io.patchbay.http-admin.cfg\ttls.protocols\tdefault\tTLSv1.3,TLSv1.2",
-                        "io.patchbay.bridge.cfg\tlink.mqtt.password\tfile\t***",
+                        "io.patchbay.relay.cfg\trelay.hub.password\tfile\t***",
                         "io.patchbay.http-public.cfg\tallowed.hosts\tfile\tshop",
                         "features.properties\tmqtt\tdefault\tfalse");
     }

@@ -146,8 +146,7 @@ public final class BridgeComponent
         this.bridges = new LinkAndMappingManager(context, secretResolver, this::connectorTimeout);
         var validator =
                 new SpecValidator(bridges, secretResolver, spec -> MappingDryRun.of(spec, bridges));
-        this.configuration =
-                new BridgeConfiguration(liveSettings, properties, base, specs, validator);
+        this.configuration = new BridgeConfiguration(liveSettings, base, specs, validator);
         this.controller =
                 new BridgeController(configuration, specs, bridges, new StartupChecks(bundle));
         this.procedures =

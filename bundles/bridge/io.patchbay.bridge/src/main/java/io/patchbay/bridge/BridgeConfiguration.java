@@ -13,7 +13,6 @@ import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.support.spec.Declaration;
-import io.patchbay.support.spec.SpecConfiguration;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,14 +29,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Loads and validates the settings and the bridge file, and passes their links and mappings to the
- * {@link BridgeSpecRepository}. One thread at a time may change it; any thread may read it or
+ * Loads and validates the settings and the bridge file, and passes the file's links and mappings to
+ * the {@link BridgeSpecRepository}. One thread at a time may change it; any thread may read it or
  * recheck it.
  */
 final class BridgeConfiguration implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BridgeConfiguration.class);
-    private static final String SETTINGS_FILE = BridgeSettings.PID + ".cfg";
 
     private final Path base;
     private final BridgeSpecRepository specs;
@@ -51,19 +49,14 @@ final class BridgeConfiguration implements AutoCloseable {
 
     private volatile FileReloader reloader;
     private volatile BridgeSpecFile file = BridgeSpecFile.EMPTY;
-    private boolean isSettingsFileMissing;
-    private List<LinkSpec> writtenLinks;
     private boolean hasChanged = true;
 
     BridgeConfiguration(
             LiveSettings<BridgeSettings> liveSettings,
-            Map<String, Object> properties,
             Path base,
             BridgeSpecRepository specs,
             SpecValidator validator) {
         this.liveSettings = liveSettings;
-        this.isSettingsFileMissing = SpecConfiguration.isFileMissing(properties);
-        this.writtenLinks = liveSettings.get().linksAsWritten(properties);
         this.redactor = new SpecRedactor(validator.bridges());
         this.base = base;
         this.specs = specs;
@@ -82,7 +75,6 @@ final class BridgeConfiguration implements AutoCloseable {
             return false;
         }
         hasChanged = false;
-        declareSettingsLinks();
         if (!connectorProblems.problems().isEmpty()) {
             checkWithConnectors();
         }
@@ -92,26 +84,10 @@ final class BridgeConfiguration implements AutoCloseable {
         return true;
     }
 
-    private void declareSettingsLinks() {
-        if (isSettingsFileMissing && settings().links().isEmpty()) {
-            specs.withdrawSettings();
-            return;
-        }
-        List<String> overridden = file.links().stream().map(LinkSpec::name).toList();
-        List<LinkSpec> links = settings().links();
-        var declarations = new HashMap<String, Declaration>();
-        for (int i = 0; i < links.size(); i++) {
-            if (!overridden.contains(links.get(i).name())) {
-                declare(writtenLinks.get(i), links.get(i), declarations);
-            }
-        }
-        specs.declareSettings(SETTINGS_FILE, declarations);
-    }
-
-    private void declare(LinkSpec written, LinkSpec link, Map<String, Declaration> declarations) {
+    private void declare(LinkSpec link, Map<String, Declaration> declarations) {
         declarations.put(
                 specs.linkRepository().key(link.name()),
-                new Declaration(written.toJson(), link.toJson(), () -> redactor.redact(written)));
+                new Declaration(link.toJson(), link.toJson(), () -> redactor.redact(link)));
     }
 
     private void declare(MappingSpec mapping, Map<String, Declaration> declarations) {
@@ -124,22 +100,18 @@ final class BridgeConfiguration implements AutoCloseable {
 
     /** Replaces the settings if they are valid. They take effect with the next {@link #poll}. */
     void update(Map<String, Object> properties) {
-        if (liveSettings.update(properties, changed -> prepare(changed, properties))) {
-            isSettingsFileMissing = SpecConfiguration.isFileMissing(properties);
-            reloader.reloadAtNextPoll(); // its mappings may use the links in the settings
+        if (liveSettings.update(properties, this::prepare)) {
+            reloader.reloadAtNextPoll(); // the file may have become required
             hasChanged = true;
         }
     }
 
-    private void prepare(BridgeSettings changed, Map<String, Object> properties) {
-        changed.links().forEach(validator::validateLink);
-        List<LinkSpec> written = changed.linksAsWritten(properties);
+    private void prepare(BridgeSettings changed) {
         if (!changed.file().equals(settings().file())) {
             changed.requireFile(base);
             reloader.close();
             reloader = new FileReloader(changed.file(), this::loadFile);
         }
-        writtenLinks = written;
     }
 
     private void loadFile(Path path) throws IOException, InvalidJsonException {
@@ -163,7 +135,7 @@ final class BridgeConfiguration implements AutoCloseable {
         }
         file = loaded;
         var declarations = new HashMap<String, Declaration>();
-        loaded.links().forEach(link -> declare(link, link, declarations));
+        loaded.links().forEach(link -> declare(link, declarations));
         loaded.mappings().forEach(mapping -> declare(mapping, declarations));
         specs.declareFile(String.valueOf(path.getFileName()), declarations);
         hasChanged = true;
@@ -175,8 +147,7 @@ final class BridgeConfiguration implements AutoCloseable {
 
     private void validate(BridgeSpecFile candidate, MappingCheck mappingCheck) {
         var links = new HashMap<>(specs.linkRepository().all());
-        for (LinkSpec link :
-                Stream.concat(settings().links().stream(), candidate.links().stream()).toList()) {
+        for (LinkSpec link : candidate.links()) {
             validator.validateLink(link);
             links.put(link.name(), link);
         }
@@ -207,8 +178,8 @@ final class BridgeConfiguration implements AutoCloseable {
             validation.run();
             problems.replaceAll(ProblemKind.CONFIG_INVALID, Map.of());
         } catch (ConfigException e) {
-            String files = settings().file() + " or " + SETTINGS_FILE;
-            String error = "Invalid bridge configuration in " + files + ": " + e.getMessage();
+            String error =
+                    "Invalid bridge configuration in " + settings().file() + ": " + e.getMessage();
             LOG.error("{}; the router is not ready until it is corrected", error);
             problems.raise(ProblemKind.CONFIG_INVALID, name, error);
         }

@@ -268,21 +268,18 @@ class BridgeComponentTest {
     }
 
     @Test
-    void keepsSecretsAndValuesOfVariablesOutOfStoreAndCache() throws IOException {
+    void keepsSecretsOutOfStoreAndCache() throws IOException {
         writeFile(
                 """
-                {`links`: [{`name`: `shop`, `connector`: `erp`, `pin`: `hunter1`}],
+                {`links`: [{`name`: `shop`, `connector`: `erp`, `pin`: `hunter1`,
+                   `url`: `$[env:URL]`}],
                  `mappings`: [{`name`: `m`, `link`: `shop`, `match`: {`realm`: `a`},
                    `action`: {`headers`: {`Authorization`: `hunter2`}}}]}
                 """);
-        Path settings = Files.writeString(base.resolve("b.cfg"), "link.erp.url = $[env:URL]");
-        String uri = settings.toFile().toURI().toString();
-        Map<String, Object> properties =
-                Map.of("link.erp.url", "hunter3", "felix.fileinstall.filename", uri);
         var store = new MemoryStore();
 
         for (int start = 0; start < 2; start++) {
-            BridgeComponent component = start(store, properties);
+            BridgeComponent component = start(store, Map.of());
             try {
                 await().until(() -> component.unmetCondition().isEmpty());
                 var stored = new StringBuilder();
@@ -297,7 +294,7 @@ class BridgeComponentTest {
                         .doesNotContain("hunter");
                 assertThat(List.of(component.specs().links(), component.specs().mappings()))
                         .asString()
-                        .contains("hunter1", "hunter2", "hunter3");
+                        .contains("hunter1", "hunter2");
             } finally {
                 component.deactivate();
             }
@@ -366,10 +363,9 @@ class BridgeComponentTest {
         try {
             RunningMapping before = component.bridges().mapping("orders").orElseThrow();
 
-            component.modified(Map.of("link.erp.url", "http://localhost"));
+            component.modified(Map.of("connector.timeout", "1m"));
             component.controller().reconcile().toCompletableFuture().join();
 
-            assertThat(component.specs().links()).hasSize(1);
             assertThat(component.bridges().mapping("orders")).containsSame(before);
         } finally {
             component.deactivate();

@@ -1,7 +1,6 @@
 package io.patchbay.migration;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.json.Json;
 import io.patchbay.spi.realm.RealmDirectory;
 
 import java.io.IOException;
@@ -55,6 +54,9 @@ final class BondyImporter {
                     Map.entry(
                             "security\\.oidc\\..*",
                             "Configure OpenID Connect per realm; see docs/guides/gateway-security.md."),
+                    Map.entry(
+                            "broker_bridge\\.kafka\\..*",
+                            "Of a Kafka client, only endpoints and allow_topic_auto_creation are translated. Add other settings to its link in etc/bridges.json; see docs/guides/kafka.md."),
                     Map.entry(
                             "broker_bridge\\..*",
                             "Only the Kafka bridge is translated. Use a webhook for other services; see docs/guides/bridges.md."),
@@ -254,9 +256,8 @@ final class BondyImporter {
                 .ifPresent(text -> result.files.put("etc/apis.json", text));
         if (conf.isOn("broker_bridge.kafka.enabled", false)) {
             result.feature("kafka", true);
-            result.settings("bridge").put("link.kafka.enabled", "on");
-            readFile("broker_bridge.config_file").ifPresent(this::bridges);
-            copyKeys("broker_bridge\\.kafka\\..*", "bridge", "broker_bridge.", "link.");
+            String subscriptions = readFile("broker_bridge.config_file").orElse("{}");
+            result.files.put("etc/bridges.json", BondyKafkaBridge.translate(conf, subscriptions));
         } else {
             conf.ignore("broker_bridge.kafka.");
         }
@@ -272,23 +273,6 @@ final class BondyImporter {
                         .put(newPrefix + key.substring(oldPrefix.length()), conf.deferred(key));
             }
         }
-    }
-
-    /** Bondy calls a mapping a subscription, and its link a bridge. */
-    private void bridges(String text) {
-        ConfigReader bondy = Documents.parseJson("broker_bridge.config_file", text);
-        var mappings = new ArrayList<Map<String, Object>>();
-        for (ConfigReader subscription : Documents.items(bondy, "subscriptions")) {
-            Map<String, Object> mapping = subscription.asMap();
-            mapping.remove("bridge");
-            mapping.put(
-                    "link", subscription.getString("bridge").replaceAll("^bondy_|_bridge$", ""));
-            mappings.add(mapping);
-        }
-        Map<String, Object> file = bondy.asMap();
-        file.keySet().removeAll(List.of("kind", "version", "subscriptions"));
-        file.put("mappings", mappings);
-        result.files.put("etc/bridges.json", Json.indented(file) + "\n");
     }
 
     /** Reads the file that a key names, or else its template with the variables resolved. */

@@ -60,13 +60,15 @@ class BondyImporterTest {
     }
 
     @Test
-    void translatesSubscriptionsToMappings() throws IOException {
+    void translatesKafkaClientsToLinksAndSubscriptionsToMappings() throws IOException {
         Files.writeString(
                 folder.resolve("bridge.json"),
                 """
                 {"id": "main", "kind": "broker_bridge", "version": "v1.0", "subscriptions": [
                   {"bridge": "bondy_kafka_bridge", "match": {"realm": "shop"},
-                   "action": {"value": {"bridge": "{{event}}"}, "key": null}}]}
+                   "action": {"value": {"bridge": "{{event}}"}, "key": null}},
+                  {"bridge": "bondy_kafka_bridge",
+                   "action": {"options": {"client_id": "eu", "partition": null}}}]}
                 """);
 
         ImportResult result =
@@ -74,15 +76,40 @@ class BondyImporterTest {
                         """
                         broker_bridge.kafka.enabled = on
                         broker_bridge.config_file = $(platform_etc_dir)/bridge.json
+                        broker_bridge.kafka.clients.default.endpoints = [{"a", 1}, {"${REALM}",2}]
+                        broker_bridge.kafka.clients.eu.endpoints = [{"b", 3}]
+                        broker_bridge.kafka.clients.eu.allow_topic_auto_creation = on
+                        broker_bridge.kafka.clients.eu.socket.sndbuf = 1MB
+                        broker_bridge.kafka.clients.eu.producer.required_acks = 1
+                        broker_bridge.kafka.topics.events = ${TOPIC}
                         """);
 
         assertThat(result.files.get("etc/bridges.json"))
                 .isEqualToIgnoringWhitespace(
                         """
-                        {"id": "main", "mappings": [{"match": {"realm": "shop"},
-                          "action": {"value": {"bridge": "{{event}}"}, "key": null},
-                          "link": "kafka"}]}
+                        {"id": "main",
+                         "links": [
+                           {"name": "kafka", "connector": "kafka", "endpoints": ["a:1", "shop:2"],
+                            "topics": {"events": "$[env:TOPIC]"}},
+                           {"name": "kafka-eu", "connector": "kafka", "endpoints": ["b:3"],
+                            "allow_topic_auto_creation": true, "topics": {"events": "$[env:TOPIC]"}}],
+                         "mappings": [
+                           {"match": {"realm": "shop"},
+                            "action": {"value": {"bridge": "{{event}}"}, "key": null}, "link": "kafka"},
+                           {"action": {"options": {"partition": null}}, "link": "kafka-eu"}]}
                         """);
+        assertThat(result.report())
+                .contains("eu.socket.sndbuf", "eu.producer.required_acks")
+                .doesNotContain("eu.endpoints", "topics.events");
+    }
+
+    @Test
+    void rejectsKafkaEndpointsThatAreNoErlangList() {
+        String conf =
+                "broker_bridge.kafka.enabled = on\nbroker_bridge.kafka.clients.a.endpoints = b";
+
+        assertThatThrownBy(() -> translate(conf))
+                .hasMessageContaining("clients.a.endpoints: expected a list");
     }
 
     @Test

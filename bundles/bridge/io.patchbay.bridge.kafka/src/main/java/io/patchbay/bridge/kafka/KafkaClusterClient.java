@@ -15,8 +15,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -35,20 +33,10 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 final class KafkaClusterClient implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaClusterClient.class);
     private static final int REQUEST_TIMEOUT_MS = 5000;
 
     /** About one minute of probes. */
     private static final int MAX_FAILED_PROBES = 20;
-
-    /** Bondy settings that are accepted but are unnecessary or have no equivalent. */
-    private static final List<String> IGNORED_BONDY_SETTINGS =
-            List.of(
-                    "auto_start_producers",
-                    "max_metadata_sock_retry",
-                    "producer",
-                    "reconnect_cool_down_seconds",
-                    "restart_delay_seconds");
 
     private final Map<String, Object> clientConfig;
     private final OutboundClient client;
@@ -70,11 +58,6 @@ final class KafkaClusterClient implements AutoCloseable {
         var config = new HashMap<>(KafkaClientSettings.of(name, settings));
         Cluster cluster = Cluster.of(settings);
         this.autoCreateTopics = cluster.autoCreatesTopics();
-        for (String key : IGNORED_BONDY_SETTINGS) {
-            if (settings.has(key)) {
-                LOG.warn("Ignoring unsupported Kafka setting {}", settings.get(key));
-            }
-        }
         ConnectionSettings connection = cluster.connection();
         this.probeTimeout = connection.timeoutOrDefault();
         this.client = outbound.open("link " + name, connection);
@@ -127,7 +110,6 @@ final class KafkaClusterClient implements AutoCloseable {
     static void validate(ConfigReader settings) {
         KafkaClientSettings.of("", settings);
         ClientProperties.validate(Cluster.of(settings), settings);
-        IGNORED_BONDY_SETTINGS.forEach(settings::value);
     }
 
     /** Returns the Kafka configuration shared by all clients of this cluster. */

@@ -15,19 +15,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Bridge connector for Apache Kafka, based on the official Java client. */
 @Component(property = BridgeConnector.NAME + "=kafka")
 public final class KafkaConnector implements BridgeConnector {
-    private static final String CLIENTS = "clients";
-
     private final Outbound outbound;
 
     @Activate
@@ -52,23 +46,8 @@ public final class KafkaConnector implements BridgeConnector {
 
     @Override
     public void validateSettings(ConfigReader settings) {
-        if (settings.has(CLIENTS)) {
-            settings.rejectUnknownKeys(Set.of(CLIENTS, "topics"));
-        }
-        for (ConfigReader client : clientSettings(settings).values()) {
-            outbound.validate(client);
-            KafkaClusterClient.validate(client);
-        }
-    }
-
-    /** Returns the settings of each cluster by client ID. */
-    private static Map<String, ConfigReader> clientSettings(ConfigReader settings) {
-        if (!settings.has(CLIENTS)) {
-            return Map.of(ClusterOption.DEFAULT, settings);
-        }
-        ConfigReader clients = settings.getSection(CLIENTS);
-        return clients.asMap().keySet().stream()
-                .collect(Collectors.toMap(id -> id, clients::getSection));
+        outbound.validate(settings);
+        KafkaClusterClient.validate(settings);
     }
 
     @Override
@@ -82,10 +61,7 @@ public final class KafkaConnector implements BridgeConnector {
         if (answersRequests) {
             throw options.error("cannot receive requests: Kafka does not support replies");
         }
-        ConfigReader client = clientSettings(settings).get(ClusterOption.read(options));
-        if (client != null) {
-            ConsumerSettings.validateProperties(client.getSection("properties"));
-        }
+        ConsumerSettings.validateProperties(settings.getSection("properties"));
     }
 
     @Override
@@ -96,12 +72,7 @@ public final class KafkaConnector implements BridgeConnector {
 
     @Override
     public String sourceAddress(ConfigReader settings, ConfigReader options) {
-        return String.join(
-                ",", new TreeSet<>(Cluster.of(selectClient(settings, options)).endpoints()));
-    }
-
-    private static ConfigReader selectClient(ConfigReader settings, ConfigReader options) {
-        return ClusterOption.select(clientSettings(settings), options);
+        return String.join(",", new TreeSet<>(Cluster.of(settings).endpoints()));
     }
 
     /** A stored link may not have been validated. It is retried, as its library may be missing. */
@@ -123,31 +94,16 @@ public final class KafkaConnector implements BridgeConnector {
 
     @Override
     public String test(String name, ConfigReader settings) throws Exception {
-        var results = new ArrayList<String>();
-        for (ConfigReader client : clientSettings(settings).values()) {
-            try (var cluster = new KafkaClusterClient(name, client, outbound)) {
-                results.add("Kafka cluster " + cluster.clusterId() + " answered");
-            }
+        try (var cluster = new KafkaClusterClient(name, settings, outbound)) {
+            return "Kafka cluster " + cluster.clusterId() + " answered";
         }
-        return String.join(", ", results);
     }
 
     @Override
     public BrokerConnection open(String name, ConfigReader settings) {
         Map<String, Object> topics =
                 SettingsBinder.bind(KafkaLinkSettings.class, settings).topics();
-        clientSettings(settings).values().forEach(KafkaConnector::requireValidProperties);
-        var clusters = new LinkedHashMap<String, KafkaClusterClient>();
-        try {
-            for (Map.Entry<String, ConfigReader> client : clientSettings(settings).entrySet()) {
-                String id = settings.has(CLIENTS) ? name + "-" + client.getKey() : name;
-                clusters.put(
-                        client.getKey(), new KafkaClusterClient(id, client.getValue(), outbound));
-            }
-        } catch (RuntimeException e) {
-            clusters.values().forEach(KafkaClusterClient::close);
-            throw e;
-        }
-        return new KafkaClusterClients(clusters, topics);
+        requireValidProperties(settings);
+        return new KafkaConnection(new KafkaClusterClient(name, settings, outbound), topics);
     }
 }

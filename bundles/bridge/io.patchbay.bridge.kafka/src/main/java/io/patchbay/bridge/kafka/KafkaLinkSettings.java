@@ -14,20 +14,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The settings of a link, which has either one cluster or several {@code clients}. */
+/** The settings of a link. */
 record KafkaLinkSettings(
         Cluster cluster,
         @Setting(key = "topics.*")
                 @Description("Topic aliases, which mappings read as `{{kafka.topics.<alias>}}`.")
-                Map<String, Object> topics,
-        @Setting(key = "clients.*")
-                @Description(
-                        "Instead of one cluster: the settings of several, by the `client_id` with which mappings select them.")
-                Map<String, Object> clients) {
+                Map<String, Object> topics) {
     static final String ENDPOINTS =
             "broker addresses without credentials, such as kafka.example.com:9092";
 
-    /** The settings of one cluster. */
+    /** The settings with which the clients reach the cluster. */
     record Cluster(
             @Setting(key = "endpoints") @Description("Bootstrap servers, such as `localhost:9092`.")
                     List<String> endpoints,
@@ -61,20 +57,7 @@ record KafkaLinkSettings(
         private static final Pattern ENDPOINT = Pattern.compile("[^\\s@]+:([0-9]{1,5})");
         private static final int MAX_PORT = 65_535;
 
-        /** Matches an endpoint in Bondy's syntax, for example {@code [{"127.0.0.1", 9092}]}. */
-        private static final Pattern BONDY_ENDPOINT =
-                Pattern.compile("\\{\\s*\"([^\"]+)\"\\s*,\\s*([0-9]{1,5})\\s*}");
-
         Cluster {
-            String text = String.join(",", endpoints);
-            if (text.startsWith("[") && text.contains("{")) {
-                endpoints =
-                        BONDY_ENDPOINT
-                                .matcher(text)
-                                .results()
-                                .map(match -> match.group(1) + ":" + match.group(2))
-                                .toList();
-            }
             require(endpoints.stream().allMatch(Cluster::isEndpoint), "endpoints", ENDPOINTS);
 
             boolean hasOAuth = connection.oauth().isEnabled();

@@ -57,8 +57,7 @@ record SinkOptions(
                 Optional<Integer> batchBytes,
         @Setting(key = "partition_onwire_limit", byDefault = "5", min = "1")
                 @Description("Maximum number of requests in flight per broker.")
-                int inFlightRequests,
-        ClusterOption cluster) {
+                int inFlightRequests) {
     /** The highest number of in-flight requests for which the broker preserves order. */
     private static final int MAX_IN_FLIGHT_REQUESTS = 5;
 

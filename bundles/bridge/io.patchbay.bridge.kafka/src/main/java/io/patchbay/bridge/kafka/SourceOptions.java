@@ -37,8 +37,7 @@ record SourceOptions(
                         byDefault = "dead_letter",
                         choices = {"dead_letter", "wait"})
                 @Description("What happens to a corrupt or oversized record.")
-                String damaged,
-        ClusterOption cluster) {
+                String damaged) {
     static final String TOPIC_NAME = "up to 249 letters, digits and . _ - per topic name";
     static final String TIME = "a time such as 2026-01-31T08:00:00Z";
 

@@ -529,25 +529,19 @@ class KafkaConnectorIT {
     }
 
     @Test
-    void acceptsBondySettings() throws Exception {
-        String[] endpoint = KafkaFixture.BROKER.plainEndpoint().split(":");
-        String endpoints = "[{\"%s\", %s}]".formatted(endpoint[0], endpoint[1]);
+    void offersTopicAliasesToMappings() throws Exception {
         ConfigReader settings =
                 ConfigReader.of(
                         Map.of(
-                                "clients", Map.of("default", Map.of("endpoints", endpoints)),
+                                "endpoints", KafkaFixture.BROKER.plainEndpoint(),
                                 "topics", Map.of("wamp_events", "events")));
         try (BrokerConnection connection =
                         new KafkaConnector(OutboundService.standalone()).open("kafka", settings);
-                Sink sink =
-                        connection.sink(
-                                "out", options("client_id", "default", "partition", null))) {
+                Sink sink = connection.sink("out", options("partition", null))) {
             assertThat(connection.context())
                     .isEqualTo(Map.of("kafka", Map.of("topics", Map.of("wamp_events", "events"))));
             assertThat(send(sink, KafkaFixture.record(KafkaFixture.createTopic(1), "k", "x")))
                     .isEqualTo(SendResult.ACCEPTED);
-            assertThatThrownBy(() -> connection.sink("out", options("client_id", "other")))
-                    .hasMessageContaining("client_id");
         }
         assertThat(settings.unusedKeys()).isEmpty();
     }

@@ -120,20 +120,6 @@ class KafkaValidationTest {
     }
 
     @Test
-    void checksGroupProtocolOfSelectedClient() {
-        Map<String, Object> clients =
-                Map.of(
-                        "default", link(Map.of("group.protocol", "CLASSIC")).asMap(),
-                        "other", link(Map.of("group.protocol", "consumer")).asMap());
-        ConfigReader link = ConfigReader.of(Map.of("clients", clients));
-        ConfigReader other = ConfigReader.of(Map.of("topics", "a", "client_id", "other"));
-
-        connector.validateSource(link, ConfigReader.of(Map.of("topics", "a")), 1, false);
-        assertThatThrownBy(() -> connector.validateSource(link, other, 1, false))
-                .hasMessageContaining("/clients/other/properties/group.protocol");
-    }
-
-    @Test
     void acceptsNumericAndCustomProperties() {
         ConfigReader link = link(Map.of("request.timeout.ms", 5000L, "acks", 1L, "custom", "a"));
 

@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The link and mapping specifications in the store, which the management API and two files write.
+ * The link and mapping specifications in the store, which the management API and the bridge file
+ * write.
  *
  * <p>A cached copy is used until the store is available, so that mappings are running before any
  * client can publish. Thread-safe.
@@ -59,11 +59,7 @@ public final class BridgeSpecRepository {
             new SpecRepository<>("paused flag", PAUSED, (flag, ignored) -> flag.asBoolean(false));
     private final Map<String, SpecRepository<?>> repositories =
             Map.of(LINKS, links, MAPPINGS, mappings, PAUSED, paused);
-    private final DeclarationFile settingsFile =
-            new DeclarationFile("bridge-settings", List.of(links));
-    private final DeclarationFile bridgeFile =
-            new DeclarationFile("bridges", List.of(links, mappings));
-    private final List<DeclarationFile> files = List.of(settingsFile, bridgeFile);
+    private final DeclarationFile bridgeFile = new DeclarationFile(List.of(links, mappings));
     private final MappingOutlines outlines = new MappingOutlines();
 
     private volatile String origin = Long.toHexString(ThreadLocalRandom.current().nextLong());
@@ -81,7 +77,7 @@ public final class BridgeSpecRepository {
                 ConfigReader cache = ConfigReader.of("", Json.read(Files.readAllBytes(cacheFile)));
                 origin = cache.getString(ORIGIN);
                 repositories.forEach((map, specs) -> specs.load(cache.get(map).asMap()));
-                files.forEach(file -> file.restore(cache.get(file.kind()).asMap()));
+                bridgeFile.restore(cache.get(DeclarationFile.KIND).asMap());
                 outlines.restore(cache.get(OUTLINES).asMap());
             }
         } catch (IOException | InvalidJsonException | RuntimeException e) {
@@ -94,15 +90,9 @@ public final class BridgeSpecRepository {
     }
 
     /**
-     * Sets the links of the settings, by {@link SpecRepository#key}. They are stored by {@link
-     * #storeDeclarations}.
+     * Sets the links and mappings of the bridge file, by {@link SpecRepository#key}. They are
+     * stored by {@link #storeDeclarations}.
      */
-    public void declareSettings(String name, Map<String, Declaration> declarations) {
-        settingsFile.declare(name, declarations);
-        anticipateDeclarations();
-    }
-
-    /** Like {@link #declareSettings}, for the links and mappings of the bridge file. */
     public void declareFile(String name, Map<String, Declaration> declarations) {
         bridgeFile.declare(name, declarations);
         anticipateDeclarations();
@@ -110,7 +100,7 @@ public final class BridgeSpecRepository {
 
     /** Stores the declarations again, because a new plug-in knows which settings are secret. */
     public void onPluginAdded() {
-        files.forEach(DeclarationFile::resubmit);
+        bridgeFile.resubmit();
     }
 
     /** Returns whether a mapping of the bridge file is unedited, and yet not the stored one. */
@@ -127,11 +117,6 @@ public final class BridgeSpecRepository {
         return store.isSettled(MAPPINGS, mapping);
     }
 
-    /** Changes no more records for the settings until they are declared again. */
-    public void withdrawSettings() {
-        settingsFile.withdraw();
-    }
-
     /** Changes no more records for the bridge file until it is declared again. */
     public void withdrawFile() {
         bridgeFile.withdraw();
@@ -142,23 +127,15 @@ public final class BridgeSpecRepository {
         return !bridgeFile.declared().isEmpty();
     }
 
-    /** Writes the edits of the files to the store, or reports their plans. Blocks on the store. */
+    /** Writes the edits of the file to the store, or reports their plan. Blocks on the store. */
     public void storeDeclarations(Store store) {
-        // A link that moves between the files must be deleted by one before the other creates it.
-        boolean movesToSettings =
-                !Collections.disjoint(
-                        bridgeFile.submitted().keySet(), settingsFile.declared().keySet());
-        (movesToSettings ? files.reversed() : files).forEach(file -> file.submit(store));
+        bridgeFile.submit(store);
     }
 
-    /** Lets the edits of the files take effect on this node before they can be stored. */
+    /** Lets the edits of the file take effect on this node before they can be stored. */
     private void anticipateDeclarations() {
-        var submitted = new HashMap<String, Object>();
-        var declared = new HashMap<String, Object>();
-        for (DeclarationFile file : files) {
-            submitted.putAll(file.submitted());
-            declared.putAll(file.declared());
-        }
+        Map<String, Object> submitted = bridgeFile.submitted();
+        Map<String, Object> declared = bridgeFile.declared();
         links.setDeclarations(submitted, declared);
         mappings.setDeclarations(submitted, declared);
         synchronized (this) {
@@ -166,9 +143,9 @@ public final class BridgeSpecRepository {
         }
     }
 
-    /** Drops the pending plans and stops reporting problems. */
+    /** Drops the pending plan and stops reporting problems. */
     public void close() {
-        files.forEach(DeclarationFile::close);
+        bridgeFile.close();
         repositories.values().forEach(specs -> specs.quarantine().close());
     }
 
@@ -185,7 +162,7 @@ public final class BridgeSpecRepository {
                 cache.put(entry.getKey(), entry.getValue().storedDocuments());
             }
             anticipateDeclarations();
-            files.forEach(file -> cache.put(file.kind(), file.submitted()));
+            cache.put(DeclarationFile.KIND, bridgeFile.submitted());
             outlines.retainDeclared(mappings);
             cache.put(OUTLINES, outlines.toJson());
             writeCache(cache);

@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The links and mappings of one file, by {@link SpecRepository#key}. They are known before the
- * store is, and are submitted to it later. Thread-safe.
+ * The links and mappings of the bridge file, by {@link SpecRepository#key}. They are known before
+ * the store is, and are submitted to it later. Thread-safe.
  */
 final class DeclarationFile {
+    /** The key of the file's entries in the store and in the cache. */
+    static final String KIND = "bridges";
 
-    private final String kind;
     private final List<SpecRepository<?>> repositories;
 
     /** The stored forms of the declarations that were last submitted. */
@@ -36,13 +37,8 @@ final class DeclarationFile {
     private @Nullable FileOwnership ownership;
     private boolean isClosed;
 
-    DeclarationFile(String kind, List<SpecRepository<?>> repositories) {
-        this.kind = kind;
+    DeclarationFile(List<SpecRepository<?>> repositories) {
         this.repositories = repositories;
-    }
-
-    String kind() {
-        return kind;
     }
 
     /** Sets the declarations that were submitted before the restart. */
@@ -92,7 +88,7 @@ final class DeclarationFile {
         if (ownership == null || store != current) {
             detach();
             store = current;
-            ownership = new FileOwnership(current, kind);
+            ownership = new FileOwnership(current, KIND);
             isDue = true;
         }
         if (isDue && file != null && declarations != null) {

@@ -63,23 +63,6 @@ class BridgeSpecRepositoryTest {
         assertThat(restart(fileWith("edited")).links()).isEmpty();
     }
 
-    @Test
-    void keepsLinkThatMovesBetweenTheFiles() {
-        Store store = new MemoryStore();
-        BridgeSpecFile file = fileWith("first");
-        var specs = new BridgeSpecRepository(base);
-
-        for (boolean isInSettings : List.of(false, true, false)) {
-            specs.declareFile("bridges.json", isInSettings ? Map.of() : declarations(file));
-            specs.declareSettings("bridge.cfg", isInSettings ? declarations(file) : Map.of());
-            specs.storeDeclarations(store);
-            specs.load(store);
-
-            assertThat(specs.links()).containsExactlyElementsOf(file.links());
-        }
-        specs.close();
-    }
-
     /** Link specifications may contain passwords. */
     @Test
     void writesCacheWithOwnerOnlyPermissions() throws IOException {

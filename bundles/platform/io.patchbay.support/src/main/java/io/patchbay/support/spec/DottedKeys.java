@@ -2,7 +2,6 @@ package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigException;
 
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,19 +17,15 @@ public final class DottedKeys {
      * Returns the properties below a prefix as sorted, nested maps of strings.
      *
      * @param prefix the prefix, including its trailing dot
-     * @param flatSections the names of the sections whose keys may contain dots
      * @throws ConfigException if a section has both its own value and an {@code enabled} key
      */
-    public static Map<String, Object> toTree(
-            Map<String, ?> properties, String prefix, String... flatSections) {
-        boolean isFlat =
-                Arrays.stream(flatSections).anyMatch(name -> prefix.endsWith("." + name + "."));
+    public static Map<String, Object> toTree(Map<String, ?> properties, String prefix) {
         var tree = new TreeMap<String, Object>();
         var sections = new TreeSet<String>();
         properties.forEach(
                 (key, value) -> {
                     if (key.startsWith(prefix)) {
-                        int dot = isFlat ? -1 : key.indexOf('.', prefix.length());
+                        int dot = key.indexOf('.', prefix.length());
                         if (dot < 0) {
                             tree.put(key.substring(prefix.length()), value.toString().strip());
                         } else {
@@ -39,7 +34,7 @@ public final class DottedKeys {
                     }
                 });
         for (String name : sections) {
-            Map<String, Object> section = toTree(properties, prefix + name + ".", flatSections);
+            Map<String, Object> section = toTree(properties, prefix + name + ".");
             Object value = tree.put(name, section);
             if (value != null && section.put(ENABLED, value) != null) {
                 throw new ConfigException(

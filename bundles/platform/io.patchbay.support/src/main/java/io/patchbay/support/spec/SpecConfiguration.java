@@ -82,18 +82,16 @@ public final class SpecConfiguration implements AutoCloseable {
     }
 
     /** Returns whether a component's properties lack a file, as opposed to having an empty one. */
-    public static boolean isFileMissing(Map<String, Object> properties) {
+    private static boolean isFileMissing(Map<String, Object> properties) {
         return !properties.containsKey("service.pid");
     }
 
     /**
      * Returns keys with their variables as they are written in the component's file, but without
      * defaults, which may be secrets. The component itself receives only the values.
-     *
-     * @param keys the keys with the given prefix, without it
      */
-    public static Map<String, String> asWritten(
-            Map<String, String> keys, String prefix, Map<String, Object> properties) {
+    private Map<String, String> asWritten(
+            Map<String, String> keys, Map<String, Object> properties) {
         var written = new TreeMap<>(keys);
         if (properties.get("felix.fileinstall.filename") instanceof String file
                 && file.matches("file:/.*\\.cfg")) {
@@ -121,7 +119,7 @@ public final class SpecConfiguration implements AutoCloseable {
         repository.parseAll(file, documents);
         if (!documents.isEmpty() || !isFileMissing(properties)) {
             var effective = ConfigReader.of(documents);
-            var written = ConfigReader.of(parser.apply(asWritten(keys, prefix, properties)));
+            var written = ConfigReader.of(parser.apply(asWritten(keys, properties)));
             var declarations = new HashMap<String, Declaration>();
             for (String name : documents.keySet()) {
                 declarations.put(

@@ -13,16 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A connection to one or more Kafka clusters, which mappings select by {@code client_id}.
+ * The connection of a link to its Kafka cluster.
  *
  * @param topicAliases topic aliases available to mapping expressions
  */
-record KafkaClusterClients(
-        Map<String, KafkaClusterClient> clusters, Map<String, Object> topicAliases)
+record KafkaConnection(KafkaClusterClient cluster, Map<String, Object> topicAliases)
         implements BrokerConnection {
     @Override
     public Sink sink(String mapping, ConfigReader options) {
-        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         var settings =
                 new ProducerSettings(mapping, SinkOptions.of(options), cluster.clientConfig());
         return new KafkaSink(mapping, settings, PartitionSelector.of(options), cluster);
@@ -57,7 +55,6 @@ record KafkaClusterClients(
             @Nullable ConsumerSettings previous,
             RecordHandler handler)
             throws Exception {
-        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         var settings = ConsumerSettings.of(mapping, shard, options, cluster.clientConfig());
         var topics =
                 new TopicMonitor(
@@ -69,17 +66,13 @@ record KafkaClusterClients(
     @Override
     public List<Map<String, Object>> resetOffsets(
             String mapping, ConfigReader options, ConfigReader position) throws Exception {
-        KafkaClusterClient cluster = ClusterOption.select(clusters, options);
         return cluster.resetOffsets(
                 ConsumerSettings.of(mapping, 0, options, cluster.clientConfig()), position);
     }
 
     @Override
     public Optional<String> currentError() {
-        return clusters.values().stream()
-                .map(KafkaClusterClient::currentError)
-                .flatMap(Optional::stream)
-                .findFirst();
+        return cluster.currentError();
     }
 
     @Override
@@ -89,6 +82,6 @@ record KafkaClusterClients(
 
     @Override
     public void close() {
-        clusters.values().forEach(KafkaClusterClient::close);
+        cluster.close();
     }
 }
