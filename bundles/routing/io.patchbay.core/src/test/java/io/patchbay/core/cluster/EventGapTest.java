@@ -3,8 +3,6 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.RouterSession;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
@@ -85,14 +83,7 @@ class EventGapTest {
         subscriber.subscribe(TOPIC);
         nodes.settle();
         RouterKit node = nodes.get(1);
-        RouterSession sender = node.realm().session(node.join().session());
-        var stalledLoop = new ManualLoop();
-        var stalled = new LoopState(stalledLoop);
-        stalled.limitBacklog(0);
-        while (!sender.handOffMemory().isFull()) {
-            long bytes = node.memory().handOffs().limit() / 100;
-            assertThat(stalled.tryEnqueue(sender, () -> bytes, 1, () -> {})).isTrue();
-        }
+        ManualLoop stalledLoop = nodes.fillHandOffs(1);
 
         publisher.publish(TOPIC, Dict.of("retain", true), Payload.of("kept"));
         publish(2);

@@ -1,6 +1,10 @@
 package io.patchbay.core.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.RouterSession;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.ManualLoop;
@@ -77,6 +81,20 @@ final class InMemoryCluster implements AutoCloseable {
         MemoryAccount filler = realm.openUnsheddable("the test");
         filler.reserve(realm.available(MemoryBudget.Use.TRAFFIC));
         return filler;
+    }
+
+    /** Fills the hand-off memory of a node's realm until the returned loop runs its tasks. */
+    ManualLoop fillHandOffs(int index) {
+        RouterKit node = kits.get(index);
+        RouterSession sender = node.realm().session(node.join().session());
+        var stalledLoop = new ManualLoop();
+        var stalled = new LoopState(stalledLoop);
+        stalled.limitBacklog(0);
+        while (!sender.handOffMemory().isFull()) {
+            long bytes = node.memory().handOffs().limit() / 100;
+            assertThat(stalled.tryEnqueue(sender, () -> bytes, 1, () -> {})).isTrue();
+        }
+        return stalledLoop;
     }
 
     void settle() {

@@ -3,8 +3,6 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.RouterSession;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Message;
@@ -100,14 +98,7 @@ class RemoteSendersTest {
     void waitingEventsOutlastABacklogOfTheirRealm() {
         List<RemoteFlowControl> handles = publishBeforePause(List.of("first", "second"));
         nodes.settle();
-        RouterSession sender = receiver.realm().session(receiver.join().session());
-        var stalledLoop = new ManualLoop();
-        var stalled = new LoopState(stalledLoop);
-        stalled.limitBacklog(0);
-        while (!sender.handOffMemory().isFull()) {
-            long bytes = receiver.memory().handOffs().limit() / 100;
-            assertThat(stalled.tryEnqueue(sender, () -> bytes, 1, () -> {})).isTrue();
-        }
+        ManualLoop stalledLoop = nodes.fillHandOffs(1);
         handles.forEach(RemoteFlowControl::resumeLater);
         assertThat(received()).isEmpty();
 
