@@ -277,7 +277,7 @@ final class ChannelReader {
     private void handle(Realm realm, long session, Message message) {
         switch (message) {
             case Message.Publish m when m.topic().equals(EventGaps.TOPIC) ->
-                    channel.remoteSenders.publishGap(realm, m);
+                    channel.remoteSenders.publishGap(realm, (Message.Publish) m.detach());
             case Message.Publish m -> { // a retained event to synchronize
                 var publisher = new RemoteFlowControl(channel, realm, session);
                 realm.broker().receive(channel.counters(), publisher, m, channel.index == 0);

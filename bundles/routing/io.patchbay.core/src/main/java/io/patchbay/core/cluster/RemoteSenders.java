@@ -98,7 +98,7 @@ final class RemoteSenders {
 
     /**
      * Publishes a gap event after the waiting meta events, which would otherwise undo what a
-     * subscriber reloads because of it.
+     * subscriber reloads because of it. The event must not refer to the channel's buffer.
      */
     void publishGap(Realm realm, Publish gap) {
         var publisher = new RemoteFlowControl(channel, realm, 0);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.core.RouterKit;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Message;
 
 import org.junit.jupiter.api.AfterEach;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** Tests the events of another node that cannot be dispatched when they arrive. */
@@ -92,6 +94,32 @@ class RemoteSendersTest {
                 .containsExactly(publisher.session(), other.session(), publisher.session());
         assertThat(frames).anyMatch(frame -> frame[0] == FrameType.PAUSE);
         assertThat(publisher.connection().isReading()).isTrue();
+    }
+
+    @Test
+    void gapEventOfThePeerFollowsTheWaitingMetaEvents() {
+        long metaEvents = subscriber.subscribe("wamp.subscription.on_subscribe");
+        long gaps = subscriber.subscribe(EventGaps.TOPIC.toString());
+        nodes.settle();
+        subscriber.received();
+        InMemoryChannel control = nodes.get(0).channels().getFirst();
+        var sending = (PeerChannel) Objects.requireNonNull(control.handler());
+        var receiving = (PeerChannel) Objects.requireNonNull(control.other().handler());
+        var metaEventQueue = new RemoteFlowControl(receiving, receiver.realm(), 0);
+        metaEventQueue.pause();
+
+        publisher.subscribe("first");
+        sending.peerNode.onEventDropped(sending.counters(), nodes.get(0).realm());
+        receiver.advance(Duration.ofSeconds(2));
+        assertThat(subscriber.received()).isEmpty();
+        metaEventQueue.resumeLater();
+
+        List<Message.Event> events = subscriber.received(Message.Event.class);
+        assertThat(events)
+                .extracting(Message.Event::subscription)
+                .containsExactly(metaEvents, gaps);
+        assertThat(events.getLast().payload().kwargs())
+                .isEqualTo(Map.of("node", "n1", "discarded", 1L));
     }
 
     @Test
