@@ -100,7 +100,7 @@ final class PeerChannel implements ResumableChannelHandler {
         this.writer = new ChannelWriter(connection, loopState, symbols);
         this.flow = new ChannelFlowControl(connection);
         this.remoteSenders = new RemoteSenders(this);
-        this.pendingQueries = new PendingNodeQueries(writer, loopState.loop());
+        this.pendingQueries = new PendingNodeQueries(writer, loop(), protocol.host::isDraining);
     }
 
     EventLoopExecutor loop() {
@@ -216,9 +216,6 @@ final class PeerChannel implements ResumableChannelHandler {
         }
         if (isSuspended) {
             pendingQueries.failAll(); // the peer still gets the query if the channel resumes
-        } else if (protocol.host.isDraining()) {
-            // A node that stops does not wait for answers, and its testaments must be withdrawn.
-            pendingQueries.sendWaiting();
         }
     }
 

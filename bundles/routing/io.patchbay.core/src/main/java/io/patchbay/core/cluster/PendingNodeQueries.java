@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The outstanding queries to a peer node. Confined to the channel's event loop. */
@@ -28,6 +29,7 @@ final class PendingNodeQueries {
 
     private final ChannelWriter writer;
     private final EventLoopExecutor loop;
+    private final BooleanSupplier isDraining;
     private final LongMap<Query> queries = new LongMap<>();
     private final Map<Realm, Window> windows = new HashMap<>();
     private long lastRequestId;
@@ -45,9 +47,10 @@ final class PendingNodeQueries {
         }
     }
 
-    PendingNodeQueries(ChannelWriter writer, EventLoopExecutor loop) {
+    PendingNodeQueries(ChannelWriter writer, EventLoopExecutor loop, BooleanSupplier isDraining) {
         this.writer = writer;
         this.loop = loop;
+        this.isDraining = isDraining;
     }
 
     /**
@@ -72,10 +75,15 @@ final class PendingNodeQueries {
                 response -> {
                     window.inFlight--;
                     callback.accept(response);
-                    advance(realm, window, MAX_IN_FLIGHT_PER_REALM);
+                    advance(realm, window, limit());
                 };
         window.waiting.add(() -> send(realm, session, query, onAnswered));
-        advance(realm, window, MAX_IN_FLIGHT_PER_REALM);
+        advance(realm, window, limit());
+    }
+
+    /** A node that stops does not wait for answers, and its testaments must be withdrawn. */
+    private int limit() {
+        return isDraining.getAsBoolean() ? Integer.MAX_VALUE : MAX_IN_FLIGHT_PER_REALM;
     }
 
     private void advance(Realm realm, Window window, int limit) {
@@ -111,18 +119,13 @@ final class PendingNodeQueries {
         }
     }
 
-    /** Sends the waiting queries regardless of the limit. */
-    void sendWaiting() {
-        var copy = new HashMap<>(windows);
-        copy.forEach((realm, window) -> advance(realm, window, Integer.MAX_VALUE));
-    }
-
     /**
      * Completes all outstanding queries with {@code null}. The waiting ones are sent first, because
      * the peer still needs those about testaments if the channel resumes.
      */
     void failAll() {
-        sendWaiting();
+        var copy = new HashMap<>(windows);
+        copy.forEach((realm, window) -> advance(realm, window, Integer.MAX_VALUE));
         queries.drain(query -> query.complete(null));
     }
 }

@@ -9,6 +9,7 @@ import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.TestClient;
+import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -122,13 +124,55 @@ class TestamentFailoverTest {
     @Test
     void publishesManyTestamentsInBatches() {
         int sessions = 3 * IncrementalTaskQueue.BATCH_SIZE;
+        joinWithOneTestamentEach(sessions);
+
+        assertPublishedOnceAfterNodeIsGone(sessions);
+    }
+
+    @Test
+    void stoppingNodeWithdrawsReplicasWithoutWaitingForAnswers() {
+        int sessions = 3 * PendingNodeQueries.MAX_IN_FLIGHT_PER_REALM;
+        List<TestClient> clients = joinWithOneTestamentEach(sessions);
+        nodes.get(0).channels().forEach(InMemoryChannel::freeze);
+
+        nodes.get(0).drain();
+        clients.forEach(TestClient::disconnect);
+        nodes.settle();
+
+        assertPublishedOnceAfterNodeIsGone(sessions);
+    }
+
+    @Test
+    void stoppingNodeWithdrawsReplicasOfSessionsThatEndedJustBefore() {
+        int sessions = 5 * PendingNodeQueries.MAX_IN_FLIGHT_PER_REALM;
+        List<TestClient> clients = joinWithOneTestamentEach(sessions);
+        List<InMemoryChannel> channels = nodes.get(0).channels();
+        channels.forEach(InMemoryChannel::freeze);
+        clients.forEach(TestClient::disconnect);
+        nodes.settle();
+
+        nodes.get(0).drain();
+        // The node still reads the answers that have arrived, but no later ones.
+        channels.forEach(InMemoryChannel::unfreeze);
+        channels.forEach(InMemoryChannel::freeze);
+        nodes.settle();
+
+        assertPublishedOnceAfterNodeIsGone(sessions);
+    }
+
+    private List<TestClient> joinWithOneTestamentEach(int sessions) {
         subscribers.getFirst().subscribe(TOPIC);
+        var clients = new ArrayList<TestClient>();
         for (int i = 0; i < sessions; i++) {
             TestClient client = nodes.client(0);
             client.call("wamp.session.add_testament", TOPIC, List.of(i));
             client.next(Message.Result.class);
+            clients.add(client);
         }
+        return clients;
+    }
 
+    private void assertPublishedOnceAfterNodeIsGone(int sessions) {
         nodes.isolate(0);
         nodes.get(1).advance(PAST_GRACE_PERIOD);
 
