@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** All testaments of one session. Confined to the session's event loop. */
@@ -112,21 +113,27 @@ final class SessionTestaments {
         return testaments.values().stream().flatMap(List::stream);
     }
 
-    /** Publishes the testaments in order, subject to current permissions and realm features. */
-    void publishAll() {
+    /**
+     * Publishes the testaments in order, subject to current permissions and realm features.
+     *
+     * @param onComplete gets the encoded testaments that the backup must publish instead, because a
+     *     node that stops can no longer call dynamic authorizers
+     */
+    void publishAll(Consumer<List<Object>> onComplete) {
+        List<Publish> supported = List.of();
         if (session.policy().isEnabled(Feature.TESTAMENT_META_API)) {
-            List<Publish> supported =
-                    all().map(Testament::message).filter(this::isSupported).toList();
+            supported = all().map(Testament::message).filter(this::isSupported).toList();
             session.counters().publishesRejected.add(all().count() - supported.size());
-            publish(supported.iterator());
         }
+        publish(supported.iterator(), new ArrayList<>(), onComplete);
     }
 
     private boolean isSupported(Publish message) {
         return Passthru.isAllowed(session, ClientRole.PUBLISHER, message.options().custom());
     }
 
-    private void publish(Iterator<Publish> messages) {
+    private void publish(
+            Iterator<Publish> messages, List<Object> forBackup, Consumer<List<Object>> onComplete) {
         while (messages.hasNext()) {
             var published = new CompletableFuture<Boolean>();
             Publish message = messages.next();
@@ -137,14 +144,25 @@ final class SessionTestaments {
                             MatchPolicy.EXACT,
                             message.options(),
                             () -> {
-                                broker.publishTestament(session, message);
+                                if (isLeftToBackup(message.topic())) {
+                                    forBackup.add(encode(message));
+                                } else {
+                                    broker.publishTestament(session, message);
+                                }
                                 published.complete(true);
                             });
             if (!published.isDone()) {
-                published.thenRun(() -> publish(messages));
+                published.thenRun(() -> publish(messages, forBackup, onComplete));
                 return;
             }
         }
+        onComplete.accept(forBackup);
+    }
+
+    private boolean isLeftToBackup(Uri topic) {
+        return backup != null
+                && session.context().isDraining()
+                && !session.authorization().allows(Action.PUBLISH, topic, MatchPolicy.EXACT);
     }
 
     /** Encodes the testaments for replication. */

@@ -207,7 +207,7 @@ final class Testaments {
         Runnable task =
                 () -> {
                     try {
-                        publishAndDeleteReplica(testaments);
+                        publishAndUpdateReplica(testaments);
                     } finally {
                         releaseMemory.run();
                         published.complete(null);
@@ -233,12 +233,17 @@ final class Testaments {
         }
     }
 
-    private void publishAndDeleteReplica(SessionTestaments testaments) {
-        if (!testaments.session.areLeaveEventsSuppressed()) {
-            testaments.publishAll();
-        }
-        if (testaments.backup != null) {
-            sendReplica(testaments, testaments.backup, List.of(), () -> {});
+    private void publishAndUpdateReplica(SessionTestaments testaments) {
+        Consumer<List<Object>> updateReplica =
+                remaining -> {
+                    if (testaments.backup != null) {
+                        sendReplica(testaments, testaments.backup, remaining, () -> {});
+                    }
+                };
+        if (testaments.session.areLeaveEventsSuppressed()) {
+            updateReplica.accept(List.of());
+        } else {
+            testaments.publishAll(updateReplica);
         }
     }
 
@@ -366,7 +371,7 @@ final class Testaments {
                 replica -> {
                     release(replica);
                     if (!orphans.isDiscarded) {
-                        replica.testaments.publishAll();
+                        replica.testaments.publishAll(remaining -> {});
                     }
                     forgetIfEmpty(orphans);
                 });

@@ -13,6 +13,7 @@ import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 /** Tests the testaments of sessions whose node fails. */
 class TestamentFailoverTest {
     private static final String TOPIC = "com.example.last.words";
+    private static final String CACHED_TOPIC = "com.example.cached";
     private static final Duration PAST_GRACE_PERIOD = Duration.ofSeconds(11);
 
     private final InMemoryCluster nodes = new InMemoryCluster(3);
@@ -158,6 +160,60 @@ class TestamentFailoverTest {
         nodes.settle();
 
         assertPublishedOnceAfterNodeIsGone(sessions);
+    }
+
+    @Test
+    void backupPublishesWhatAStoppingNodeCannotAuthorize() {
+        String realm =
+                """
+                [{"uri": "realm1", "authmethods": ["anonymous", "ticket"],
+                  "dynamic_authorizer": "com.example.authorize",
+                  "groups": [{"name": "staff"}],
+                  "sources": [
+                    {"usernames": "anonymous", "authmethod": "anonymous", "cidr": "0.0.0.0/0"},
+                    {"usernames": "all", "authmethod": "ticket", "cidr": "127.0.0.0/8"}],
+                  "grants": [{"roles": ["anonymous", "staff"], "uri": "", "match": "prefix",
+                    "permissions": ["wamp.register", "wamp.call", "wamp.publish",
+                      "wamp.subscribe"]}]}]
+                """;
+        TestClient authorizer = nodes.client(1);
+        authorizer.register("com.example.authorize");
+        subscribers.forEach(subscriber -> subscriber.subscribe(TOPIC));
+        List.of(0, 1, 2).forEach(node -> nodes.get(node).realms(realm));
+        allowAll(authorizer);
+        TestClient client = nodes.get(0).joinAs(0, "kim", "staff");
+        for (String topic : List.of(CACHED_TOPIC, TOPIC)) {
+            client.call("wamp.session.add_testament", topic, List.of(topic));
+            allowAll(authorizer);
+            client.next(Message.Result.class);
+        }
+        for (TestClient subscriber : subscribers) {
+            long request = subscriber.nextRequest();
+            subscriber.send(new Message.Subscribe(request, Dict.EMPTY, Uri.of(CACHED_TOPIC)));
+            allowAll(authorizer);
+            subscriber.next(Message.Subscribed.class);
+        }
+
+        nodes.get(0).drain();
+        client.disconnect();
+        assertAllReceived(CACHED_TOPIC);
+        nodes.isolate(0);
+        nodes.get(1).advance(PAST_GRACE_PERIOD);
+        allowAll(authorizer);
+
+        assertAllReceived(TOPIC);
+    }
+
+    /** Answers the requests to an authorizer until there are no more. */
+    private static void allowAll(TestClient authorizer) {
+        List<Message.Invocation> requests;
+        do {
+            requests = authorizer.received(Message.Invocation.class);
+            for (Message.Invocation request : requests) {
+                boolean isCached = request.payload().args().get(1).equals(CACHED_TOPIC);
+                authorizer.yield(request.request(), Map.of("allow", true, "cache", isCached));
+            }
+        } while (!requests.isEmpty());
     }
 
     private List<TestClient> joinWithOneTestamentEach(int sessions) {
