@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,8 @@ import java.util.function.Predicate;
 /** Accepts client connections from the transports and closes them on shutdown. Thread-safe. */
 final class ClientConnections implements ConnectionAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
+    private static final Duration TESTAMENT_TIMEOUT = Duration.ofSeconds(5);
+
     private final RouterContext context;
     private final HandshakeService handshakeService;
     private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
@@ -94,6 +97,17 @@ final class ClientConnections implements ConnectionAcceptor {
     /** Blocks until no call is in flight, or the timeout expires. */
     void awaitCalls(Duration timeout) {
         await(() -> context.counters().openCalls() == 0, timeout);
+    }
+
+    /**
+     * Closes connections, and blocks until the testaments of their sessions have reached the
+     * channels to other nodes. Their replicas are withdrawn earlier, so they would be lost if the
+     * channels closed first.
+     */
+    void awaitTestamentsOf(Runnable close) {
+        List<LoopState> loops = context.loops().all(); // omits a loop once it has no connections
+        close.run();
+        await(() -> loops.stream().noneMatch(LoopState::hasQueuedTasks), TESTAMENT_TIMEOUT);
     }
 
     /**

@@ -354,7 +354,7 @@ public final class Router {
             }
         }
         awaitCalls(context.settings().shutdownGrace());
-        connections.close(handler -> true);
+        connections.awaitTestamentsOf(() -> connections.close(handler -> true));
     }
 
     /**
@@ -366,7 +366,7 @@ public final class Router {
             context.startDraining();
             awaitCalls(
                     Collections.min(List.of(context.settings().shutdownGrace(), MAX_STOP_GRACE)));
-            connections.closeAll(STOP_GOODBYE_TIMEOUT);
+            connections.awaitTestamentsOf(() -> connections.closeAll(STOP_GOODBYE_TIMEOUT));
         }
     }
 

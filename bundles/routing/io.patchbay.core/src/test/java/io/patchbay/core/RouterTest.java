@@ -32,6 +32,7 @@ import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.spi.deploy.RequiredPlugin;
 import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
@@ -855,6 +856,33 @@ class RouterTest {
         assertThat(router.connections().open(connectionOf(RouterKit.JSON), RouterKit.JSON))
                 .isEmpty();
         assertThat(router.unmetCondition()).contains("the router is shutting down");
+    }
+
+    @Test
+    void drainWaitsForQueuedTestaments() {
+        TestClient client = hello(TestClient.ALL_ROLES);
+        client.next(Message.Welcome.class);
+        client.call("wamp.session.add_testament", "com.example.gone", List.of(), Map.of());
+        client.next(Message.Result.class);
+        // Stands for the channel to another node, which keeps the loop in use.
+        IncrementalTaskQueue turns = router.context().acquireLoop(loop).incrementalTasks();
+        Uri realm = Uri.of(RouterKit.REALM);
+        turns.runInTurn(realm, () -> loop.spend(Duration.ofSeconds(1)));
+        loop.execute(client.connection()::disconnect);
+        while (router.connections().count() > 0) {
+            assertThat(loop.step()).isTrue();
+        }
+        assertThat(turns.hasTasks(realm)).isTrue();
+
+        Thread stopping = Thread.ofPlatform().start(router::drain);
+        await().until(
+                        () ->
+                                !stopping.isAlive()
+                                        || stopping.getState() == Thread.State.TIMED_WAITING);
+
+        assertThat(stopping.isAlive()).isTrue();
+        runLoopUntil(() -> !stopping.isAlive());
+        router.context().releaseLoop(loop);
     }
 
     @Test

@@ -78,6 +78,11 @@ public final class LoopState {
         maxBacklogBytes = Math.min(MAX_BACKLOG_BYTES, bytes);
     }
 
+    /** Returns whether tasks or hand-offs of any realm wait for this event loop. Thread-safe. */
+    public boolean hasQueuedTasks() {
+        return backlog.get() > 0 || !orderedTasks.isEmpty();
+    }
+
     long maxBacklogBytes() {
         return maxBacklogBytes;
     }

@@ -31,6 +31,11 @@ final class OrderedTasks {
         return !waiting.containsKey(realm) && turns.mayRunNow(realm);
     }
 
+    /** Returns whether no realm has a waiting task. Thread-safe. */
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     /** Returns the total weight of a realm's waiting tasks. Thread-safe. */
     long waitingWeight(Uri realm) {
         Waiting tasks = waiting.get(realm);
