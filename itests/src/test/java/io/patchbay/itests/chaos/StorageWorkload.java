@@ -30,7 +30,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -43,7 +42,8 @@ final class StorageWorkload implements AutoCloseable {
 
     private static final String QUEUE_TOPIC = "com.chaos.queued";
     private static final String RETAINED_PREFIX = "com.chaos.kept.";
-    private static final String GROUP_PREFIX = "numbered";
+    private static final String USER_PREFIX = "numbered";
+    private static final int USERS_PER_PAGE = 1000;
     private static final String PADDING = "x".repeat(200);
     private static final int HISTORY_TOPICS = 4;
 
@@ -165,8 +165,8 @@ final class StorageWorkload implements AutoCloseable {
                     resultOf(
                             call(
                                     node,
-                                    "bondy.group.add",
-                                    List.of(Map.of("name", GROUP_PREFIX + write.id())),
+                                    "bondy.user.add",
+                                    List.of(Map.of("username", USER_PREFIX + write.id())),
                                     Map.of()));
         }
         ledger.acknowledge(write);
@@ -274,11 +274,19 @@ final class StorageWorkload implements AutoCloseable {
     }
 
     private Set<Long> readRecords(int node) throws IOException {
-        return Caller.list(resultOf(call(node, "bondy.group.list", List.of(), Map.of()))).stream()
-                .map(group -> (String) Caller.dict(group).get("name"))
-                .filter(name -> name.startsWith(GROUP_PREFIX))
-                .map(name -> Long.valueOf(name.substring(GROUP_PREFIX.length())))
-                .collect(Collectors.toSet());
+        var ids = new HashSet<Long>();
+        String last = USER_PREFIX; // the other users sort before it
+        while (true) {
+            var range = Map.of("after", last, "limit", USERS_PER_PAGE);
+            List<?> page = Caller.list(resultOf(call(node, "bondy.user.list", List.of(), range)));
+            if (page.isEmpty()) {
+                return ids;
+            }
+            for (Object user : page) {
+                last = (String) Caller.dict(user).get("username");
+                ids.add(Long.valueOf(last.substring(USER_PREFIX.length())));
+            }
+        }
     }
 
     /**
