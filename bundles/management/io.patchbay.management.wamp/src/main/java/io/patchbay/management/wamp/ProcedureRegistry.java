@@ -18,6 +18,7 @@ import io.patchbay.support.health.Problem;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -149,11 +151,12 @@ final class ProcedureRegistry implements ManagementCatalog {
         var removal = removals.remove(PluginGuard.guard(ManagementProcedures.class, provider));
         if (removal != null) {
             String message = "the procedure's bundle has stopped; the call may have taken effect";
-            // Created here, the stack trace would retain the class loader of the stopping bundle.
-            afterDrain.execute(
-                    () ->
-                            removal.completeExceptionally(
-                                    ManagementError.exception(WampError.UNAVAILABLE, message)));
+            // The exception is created later, because its stack trace would retain the class loader
+            // of the stopping bundle. Its classes are linked now, because this bundle may have been
+            // uninstalled by then.
+            Uri error = WampError.UNAVAILABLE;
+            BiFunction<Uri, String, Exception> failure = ManagementError::exception;
+            afterDrain.execute(() -> removal.completeExceptionally(failure.apply(error, message)));
         }
     }
 
