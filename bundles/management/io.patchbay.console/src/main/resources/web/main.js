@@ -4,7 +4,7 @@
 // prefersTenant, and open(params). That function returns an instance with the resources to load,
 // view() and optionally actions().
 
-import { currentLogin, loginEvents, tenantRealm } from './core/api.js';
+import { MASTER_ALIAS, MASTER_REALM, currentLogin, loginEvents, tenantRealm } from './core/api.js';
 import { monitor, otherNodes } from './core/monitor.js';
 import { ALL_REALMS, defaultRealm, realms, selectRealm } from './core/realms.js';
 import { currentLocation } from './core/router.js';
@@ -79,7 +79,7 @@ async function realmOf(page, requested) {
   await realms.load();
   const isSpecific = requested && requested !== ALL_REALMS;
   if (isSpecific) {
-    return selectRealm(requested);
+    return selectRealm(requested === MASTER_ALIAS ? MASTER_REALM : requested);
   }
   return page.allowsAllRealms ? ALL_REALMS : defaultRealm(page.prefersTenant);
 }

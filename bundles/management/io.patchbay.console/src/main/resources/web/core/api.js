@@ -5,6 +5,13 @@ const LOGIN_KEY = 'patchbay.login';
 const TIMEOUT_MS = 65_000;
 
 export const MASTER_REALM = 'com.leapsight.bondy';
+export const MASTER_ALIAS = 'master';
+
+/** The URI as a whole word. In double quotes it cites JSON, where the alias is not valid. */
+const MASTER_URI = new RegExp(`(?<![\\w."/])${MASTER_REALM.replaceAll('.', '\\.')}(?!\\.?\\w)`, 'g');
+
+/** Names the master realm by its alias. For everything that is displayed, except JSON and payloads. */
+export const withMasterAlias = (text) => (typeof text === 'string' ? text.replace(MASTER_URI, MASTER_ALIAS) : text);
 
 /** Dispatches "change" after a login or logout. The detail of the event explains a logout. */
 export const loginEvents = new EventTarget();
@@ -18,7 +25,7 @@ export const unansweredNodes = () => [...new Set([...unanswered.values()].flat()
 export class ApiError extends Error {
   /** @param status the HTTP status, or 0 if there was no response */
   constructor(status, message) {
-    super(message);
+    super(withMasterAlias(message));
     this.status = status;
   }
 }

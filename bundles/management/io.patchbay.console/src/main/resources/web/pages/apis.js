@@ -1,4 +1,4 @@
-import { api, path } from '../core/api.js';
+import { api, path, withMasterAlias } from '../core/api.js';
 import { dateTime, integer, json } from '../core/format.js';
 import { monitor } from '../core/monitor.js';
 import { realms } from '../core/realms.js';
@@ -171,7 +171,7 @@ const APIS = {
   columns: [
     { title: 'API', cell: (row) => withNote(html`<strong>${row.id}</strong>`, row.name !== row.id && row.name) },
     { title: 'State', cell: apiState },
-    { title: 'Realm', cell: (row) => row.realm_uri },
+    { title: 'Realm', cell: (row) => withMasterAlias(row.realm_uri) },
     { title: 'Revision', cell: (row) => withNote(row.revision, dateTime(row.ts)) },
     { title: 'Responses', isNumeric: true, cell: (row) => responses(row.id) },
     { title: '4xx', isNumeric: true, cell: (row) => responses(row.id, '4') },

@@ -1,3 +1,4 @@
+import { withMasterAlias } from '../core/api.js';
 import { dateTime } from '../core/format.js';
 import { Report } from '../core/traffic.js';
 import { badge, emptyState, iconButton, jsonBlock, mono, truncated, withNote } from '../ui/elements.js';
@@ -30,7 +31,7 @@ const ENTRIES = {
     { title: 'Time', cell: (entry) => withNote(dateTime(entry.time), truncated(entry.node)) },
     { title: 'User', cell: (entry) => withNote(truncated(entry.authid ?? '–'), entry.transport === 'local' ? 'on the node' : entry.remote) },
     { title: 'Operation', cell: (entry) => mono(entry.procedure ?? entry.event) },
-    { title: 'Object', cell: (entry) => withNote(truncated(target(entry)), entry.target_realm ?? entry.version) },
+    { title: 'Object', cell: (entry) => withNote(truncated(target(entry)), withMasterAlias(entry.target_realm) ?? entry.version) },
     { title: 'Outcome', cell: outcomeOf },
   ],
   actions: (entry) =>

@@ -1,6 +1,6 @@
 // One bridge mapping and its dead letters.
 
-import { api, path } from '../core/api.js';
+import { api, path, withMasterAlias } from '../core/api.js';
 import { bytes, dateTime, duration, integer, plural } from '../core/format.js';
 import { PagedList, Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
@@ -41,8 +41,8 @@ export function mappingState({ state = 'unknown' }) {
 /** Describes the origin and the destination of a mapping. */
 export function route({ link, match, action }) {
   return match
-    ? `${match.topic} in ${match.realm} → ${link}`
-    : `${link} → ${action.topic ?? action.procedure ?? 'topics'} in ${action.realm}`;
+    ? `${match.topic} in ${withMasterAlias(match.realm)} → ${link}`
+    : `${link} → ${action.topic ?? action.procedure ?? 'topics'} in ${withMasterAlias(action.realm)}`;
 }
 
 /** Returns the age of the oldest queued event, or the records that an inbound mapping has not read. */

@@ -1,4 +1,4 @@
-import { api } from '../core/api.js';
+import { api, withMasterAlias } from '../core/api.js';
 import { sentence } from '../core/format.js';
 import { realmPath } from '../core/realms.js';
 import { Resource } from '../core/resource.js';
@@ -10,7 +10,7 @@ import { GRANT_COLUMNS, MATCH_POLICIES, addGrant, grantKey } from './grants.js';
 
 const MATCHING_GRANTS = {
   key: (grant) => grantKey(grant) + grant.realm + grant.permissions,
-  columns: [...GRANT_COLUMNS, { title: 'Defined in', cell: (grant) => grant.realm }],
+  columns: [...GRANT_COLUMNS, { title: 'Defined in', cell: (grant) => withMasterAlias(grant.realm) }],
   empty: nothing,
 };
 

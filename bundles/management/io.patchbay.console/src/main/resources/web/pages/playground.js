@@ -1,6 +1,6 @@
 // A WAMP client. Its session and log are kept while the user visits other pages.
 
-import { loginEvents } from '../core/api.js';
+import { loginEvents, withMasterAlias } from '../core/api.js';
 import { contractKey, contractsOf, sampleRequest } from '../core/contracts.js';
 import { duration, sentence, time } from '../core/format.js';
 import { realms } from '../core/realms.js';
@@ -146,7 +146,7 @@ function sessionView({ session, realm, handles }) {
   const { authid, authrole } = session.details;
   return html`
     <div class="card-body d-flex align-items-center justify-content-between gap-3">
-      <div>${withNote(status(`Joined ${realm} as ${authid}`, 'success'), `Session ${session.id}, role ${authrole}`)}</div>
+      <div>${withNote(status(`Joined ${withMasterAlias(realm)} as ${authid}`, 'success'), `Session ${session.id}, role ${authrole}`)}</div>
       ${button('Leave', 'x-circle', () => session.leave(), 'default')}
     </div>
     ${handles.size ? html`
@@ -223,13 +223,13 @@ export const playgroundPage = {
       resources: [contracts],
       view: () => html`
         ${connection && connection.realm !== params.realm
-          ? alert(`The playground is still in ${connection.realm}. Leave it to join ${params.realm}.`, 'warning')
+          ? alert(withMasterAlias(`The playground is still in ${connection.realm}. Leave it to join ${params.realm}.`), 'warning')
           : nothing}
         <div class="columns wide-right">
           <div class="stack">
             ${card('Session', connection
               ? sessionView(connection)
-              : html`<div class="card-body">${login.view(`Join ${params.realm}`)}</div>`)}
+              : html`<div class="card-body">${login.view(`Join ${withMasterAlias(params.realm)}`)}</div>`)}
             ${card('Request', html`<fieldset class="card-body" ?disabled=${!connection}>${request.view(submitLabel())}</fieldset>`,
               contractPicker(contracts, request))}
           </div>

@@ -1,4 +1,4 @@
-import { MASTER_REALM, api } from '../core/api.js';
+import { MASTER_REALM, api, withMasterAlias } from '../core/api.js';
 import { integer } from '../core/format.js';
 import { metricFor } from '../core/monitor.js';
 import { realmPath, realms, selectRealm } from '../core/realms.js';
@@ -90,16 +90,16 @@ async function remove({ uri }) {
 }
 
 function name(realm) {
-  const kinds = [realm.uri === MASTER_REALM && 'master', realm.is_prototype && 'prototype', realm.is_sso_realm && 'SSO'];
+  const kinds = [realm.is_prototype && 'prototype', realm.is_sso_realm && 'SSO'];
   return html`
-    <a class="fw-semibold" href=${link('users', { realm: realm.uri })}>${realm.uri}</a>
+    <a class="fw-semibold" href=${link('users', { realm: realm.uri })}>${withMasterAlias(realm.uri)}</a>
     ${kinds.filter(Boolean).map((kind) => badge(kind, 'primary'))}`;
 }
 
 const REALMS = {
   noun: 'realm',
   key: (realm) => realm.uri,
-  text: (realm) => `${realm.uri} ${realm.description ?? ''}`,
+  text: (realm) => `${withMasterAlias(realm.uri)} ${realm.description ?? ''}`,
   columns: [
     { title: 'Realm', cell: (realm) => withNote(name(realm), realm.description) },
     { title: 'Security', cell: ({ security_status: state }) => status(state, state === 'enabled' ? 'success' : 'warning') },
@@ -109,8 +109,8 @@ const REALMS = {
   ],
   actions: (realm) => html`
     ${realm.uri === MASTER_REALM ? nothing : iconButton(`Delete ${realm.uri}`, 'trash', () => remove(realm))}
-    ${iconButton(`Edit ${realm.uri} as JSON`, 'code-slash', () => editJson(realm))}
-    ${iconButton(`Edit ${realm.uri}`, 'pencil', () => edit(realm))}`,
+    ${iconButton(`Edit ${withMasterAlias(realm.uri)} as JSON`, 'code-slash', () => editJson(realm))}
+    ${iconButton(`Edit ${withMasterAlias(realm.uri)}`, 'pencil', () => edit(realm))}`,
   empty: emptyState('boxes', 'No realms'),
 };
 

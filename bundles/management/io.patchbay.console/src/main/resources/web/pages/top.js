@@ -1,5 +1,6 @@
 // The sessions, procedures and topics with the most traffic.
 
+import { withMasterAlias } from '../core/api.js';
 import { bytes, compact, duration, integer } from '../core/format.js';
 import { ALL_REALMS } from '../core/realms.js';
 import { link } from '../core/router.js';
@@ -71,7 +72,7 @@ export const topUrisPage = {
   open({ realm, sort = 'rate', kind, search }) {
     const report = new Report(`${trafficPath(realm)}/uris`, { sort, kind, search, limit: LIMIT });
     const name = (row) => withNote(
-      withNote(wrapped(mono(row.uri)), realm === ALL_REALMS ? `${row.kind} in ${row.realm}` : row.kind),
+      withNote(wrapped(mono(row.uri)), realm === ALL_REALMS ? `${row.kind} in ${withMasterAlias(row.realm)}` : row.kind),
       row.last_error && `Last error: ${row.last_error}`,
       'danger-emphasis');
     const spec = {

@@ -1,6 +1,6 @@
 // The totals of the cluster or of one realm, and the quotas of a realm.
 
-import { MASTER_REALM, api, tenantRealm } from '../core/api.js';
+import { MASTER_REALM, api, tenantRealm, withMasterAlias } from '../core/api.js';
 import { bytes, compact, integer, plural } from '../core/format.js';
 import { realmPath } from '../core/realms.js';
 import { link } from '../core/router.js';
@@ -66,7 +66,7 @@ export function nodeTotals({ nodes }) {
 }
 
 export function realmTotals({ realms }) {
-  const name = ({ realm }) => html`<a class="fw-semibold" href=${link('traffic', { realm })}>${realm}</a>`;
+  const name = ({ realm }) => html`<a class="fw-semibold" href=${link('traffic', { realm })}>${withMasterAlias(realm)}</a>`;
   return card('Busiest realms', table(realms.slice(0, 10), {
     key: (row) => row.realm,
     columns: [{ title: 'Realm', cell: name }, ...SAMPLE_COLUMNS],

@@ -1,3 +1,4 @@
+import { withMasterAlias } from '../core/api.js';
 import { json, sentence } from '../core/format.js';
 import { html, keyed, nothing, update } from '../core/view.js';
 import { alert } from './elements.js';
@@ -219,7 +220,7 @@ export class Form {
           <select id=${id} name=${field.name} class="form-select" aria-describedby=${helpId}
             ?required=${field.isRequired} @input=${onInput}>
             ${field.options.map((option) => html`
-              <option .value=${option} ?selected=${option === value}>${option || field.placeholder}</option>`)}
+              <option .value=${option} ?selected=${option === value}>${withMasterAlias(option) || field.placeholder}</option>`)}
           </select>`;
       case 'textarea':
       case 'json':

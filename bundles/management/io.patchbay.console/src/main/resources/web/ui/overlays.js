@@ -1,5 +1,6 @@
 // The modal dialog and the toasts.
 
+import { withMasterAlias } from '../core/api.js';
 import { sentence } from '../core/format.js';
 import { html, nothing, repeat, update } from '../core/view.js';
 import { icon, iconButton } from './elements.js';
@@ -20,7 +21,7 @@ function dismiss(item) {
 
 /** Shows a message. An error stays until it is dismissed; a success replaces the previous one. */
 export function toast(text, isError = false) {
-  const item = { text, isError };
+  const item = { text: withMasterAlias(text), isError };
   toasts.forEach((shown) => shown.isError || toasts.delete(shown));
   toasts.add(item);
   if (!isError) {
@@ -106,7 +107,7 @@ export function overlays() {
   return html`
     <dialog class=${dialog?.isWide ? 'wide' : ''} aria-labelledby="dialog-title" @close=${onClose}>
       <div class="dialog-header">
-        <h2 id="dialog-title">${dialog?.title}</h2>
+        <h2 id="dialog-title">${withMasterAlias(dialog?.title)}</h2>
         ${iconButton('Close', 'x-lg', closeDialog)}
       </div>
       <div class="dialog-body">${dialog?.view()}</div>

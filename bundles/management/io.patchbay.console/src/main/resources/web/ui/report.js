@@ -1,5 +1,6 @@
 // Views of the reports that are gathered from all nodes.
 
+import { withMasterAlias } from '../core/api.js';
 import { integer, sentence } from '../core/format.js';
 import { ALL_REALMS } from '../core/realms.js';
 import { html, nothing } from '../core/view.js';
@@ -12,7 +13,7 @@ export function unansweredWarning({ unanswered_nodes: nodes }) {
 
 /** Returns a description of where a row comes from, with its realm if several are shown. */
 export function origin(shownRealm, { realm, node }) {
-  return [shownRealm === ALL_REALMS && realm, node].filter(Boolean).join(' on ');
+  return [shownRealm === ALL_REALMS && withMasterAlias(realm), node].filter(Boolean).join(' on ');
 }
 
 function kindPicker(report, kinds) {

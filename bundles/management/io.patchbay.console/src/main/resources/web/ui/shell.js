@@ -1,6 +1,6 @@
 // The frame around every page: navigation, header and page title.
 
-import { currentLogin, logOut, tenantRealm, unansweredNodes } from '../core/api.js';
+import { currentLogin, logOut, tenantRealm, unansweredNodes, withMasterAlias } from '../core/api.js';
 import { plural } from '../core/format.js';
 import { activeAlarms, monitor, monitoredNodes } from '../core/monitor.js';
 import { ALL_REALMS, realms } from '../core/realms.js';
@@ -88,8 +88,8 @@ function realmPicker(page, realm) {
       ${realms.data ? html`
         <select id="realm-picker" class="form-select" @change=${onChange}>
           ${[...uris].map((uri) => html`
-            <option .value=${uri} .selected=${uri === realm}>${uri === ALL_REALMS ? 'All realms' : uri}</option>`)}
-        </select>` : html`<input id="realm-picker" class="form-control" .value=${realm} @change=${onChange}>`}
+            <option .value=${uri} .selected=${uri === realm}>${uri === ALL_REALMS ? 'All realms' : withMasterAlias(uri)}</option>`)}
+        </select>` : html`<input id="realm-picker" class="form-control" .value=${withMasterAlias(realm)} @change=${onChange}>`}
     </div>`;
 }
 
@@ -98,7 +98,7 @@ function content({ page, realm, instance }) {
     <div class="page-header">
       <div>
         <h1>${instance?.title ?? page.title}</h1>
-        <p>${instance?.description ?? page.description}</p>
+        <p>${withMasterAlias(instance?.description ?? page.description)}</p>
       </div>
       <div class="actions">${realm && !tenantRealm() ? realmPicker(page, realm) : nothing}${instance?.actions?.()}</div>
     </div>

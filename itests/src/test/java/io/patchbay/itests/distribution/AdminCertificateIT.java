@@ -99,7 +99,7 @@ class AdminCertificateIT {
         TestCertificate olga = IDENTITIES.get("olga");
         String remote = "realm list --admin-url https://127.0.0.1:" + router.port("http-admin");
 
-        assertThat(cli.run("realm list")).contains("com.leapsight.bondy");
+        assertThat(cli.run("realm list")).contains("master\t");
         assertThat(cli.expect(3, remote).err()).contains("--tls-ca");
         cli.run(
                 "%s --tls-ca '%s' --tls-cert '%s' --tls-key '%s'"

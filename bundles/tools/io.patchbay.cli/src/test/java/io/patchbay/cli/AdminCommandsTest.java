@@ -219,6 +219,28 @@ class AdminCommandsTest {
                 .containsExactly(names.split(" "));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    realm list|200|[{"uri":"URI"}]|master
+                    realm list --json|200|[{"uri":"URI"}]|"uri": "URI"
+                    group list|200|[{"name":"URI"}]|URI
+                    group add ops -r URI|200|{"name":"ops"}|to realm master.
+                    realm get shop|403|{"message":"not in realm 'URI'"}|not in realm 'master'
+                    realm get shop|403|{"message":"cannot call URI.ping"}|cannot call URI.ping
+                    """)
+    void namesMasterRealmByItsAliasExceptInData(String line, int status, String body, String text) {
+        String uri = "com.leapsight.bondy";
+        responses.add(new Response(status, body.replace("URI", uri)));
+
+        execute(line.replace("URI", uri));
+
+        assertThat(output.toString()).contains(text.replace("URI", uri));
+    }
+
     @Test
     void advisesCommandsForTheSameNode() {
         responses.add(new Response(200, "{\"uri\":\"shop\"}"));

@@ -142,7 +142,7 @@ public record RealmRecord(
                             .formatted(MAX_URI_LENGTH));
         }
         if (RealmDirectory.isMasterAlias(uri.toString())) {
-            throw reader.invalid("another URI, because this is the alias of " + MASTER);
+            throw reader.invalid("another URI, because this is the alias of the master realm");
         }
         if (uri.toString().startsWith(MASTER + ".")) {
             throw reader.invalid("a URI that does not begin with the master realm's URI");

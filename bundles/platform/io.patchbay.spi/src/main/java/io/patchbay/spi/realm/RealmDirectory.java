@@ -24,13 +24,16 @@ public interface RealmDirectory {
     /** The master realm, from which the other realms are managed. */
     Uri MASTER = Uri.of("com.leapsight.bondy");
 
+    /** The name of the master realm in the command line and the console. */
+    String MASTER_ALIAS = "master";
+
     /** The identity with which the router calls dynamic authenticators and authorizers. */
     Identity AUTH_CALLER =
             new Identity("patchbay", Identity.TRUSTED, "local", "static", Dict.EMPTY);
 
     /** Returns whether a name is the alias of the master realm, which no realm may have. */
     static boolean isMasterAlias(String name) {
-        return name.equalsIgnoreCase("master");
+        return name.equalsIgnoreCase(MASTER_ALIAS);
     }
 
     /** Returns the URI of a realm that an operator has named by its URI or alias. */

@@ -405,12 +405,8 @@ final class AdminRequest {
                     nextSteps == null || invocation.has(FILE)
                             ? successMessage
                             : successMessage + " " + invocation.advise(nextSteps);
-            invocation
-                    .terminal()
-                    .println(
-                            fill(
-                                    message,
-                                    key -> values.getOrDefault(key, Values.text(result, key))));
+            String text = fill(message, key -> values.getOrDefault(key, Values.text(result, key)));
+            invocation.terminal().println(Terminal.withMasterAlias(text));
         }
     }
 

@@ -83,7 +83,7 @@ public final class SecurityCommands {
                 "realm",
                 "Manage realms.",
                 get("list", "/realms", "List the realms.")
-                        .columns("uri", "security=security_status", "authmethods", "description"),
+                        .columns("realm=uri", "security=security_status", "authmethods", "description"),
                 post("add", "/realms", "Add a realm.")
                         .example("com.example.shop --description 'Orders and prices'")
                         .namedBy("uri", "URI", "URI of the realm")
@@ -155,7 +155,7 @@ public final class SecurityCommands {
                         .document()
                         .done("Updated user {user}."),
                 post("password", USER + "/change_password", "Set the password of a user.")
-                        .example("admin --realm com.leapsight.bondy")
+                        .example("admin --realm master")
                         .options(NEW_PASSWORD_FILE)
                         .body(
                                 (invocation, connection, body) ->

@@ -84,7 +84,8 @@ public record Table(List<String> columns) {
         if (value instanceof Double number && Double.isFinite(number)) {
             return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
         }
-        return Terminal.escape(Values.text(value));
+        String text = Terminal.escape(Values.text(value));
+        return title(column).equals("REALM") ? Terminal.withMasterAlias(text) : text;
     }
 
     private void print(Terminal terminal, List<?> items) {
