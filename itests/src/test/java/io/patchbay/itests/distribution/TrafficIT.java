@@ -71,9 +71,10 @@ class TrafficIT {
             }
 
             assertThat(cli.run("top --sort messages_in --limit 1"))
-                    .contains("\tcom.acme\tlimited\tn2\t");
+                    .startsWith("limited\t")
+                    .contains("\tcom.acme\tn2\t");
             assertThat(cli.run("top procedures --sort errors --limit 1"))
-                    .contains("com.missing", "\t200\t200\twamp.error.no_such_procedure");
+                    .contains("com.missing", "\twamp.error.no_such_procedure\t", "\t200\t200\n");
             Object session =
                     rows(tenant.result("bondy.traffic.sessions"), "sessions").stream()
                             .filter(row -> row.get("authid").equals("limited"))

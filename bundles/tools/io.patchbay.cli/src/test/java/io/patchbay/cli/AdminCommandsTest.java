@@ -165,6 +165,22 @@ class AdminCommandsTest {
         assertThat(output.toString().lines()).hasSize(1001);
     }
 
+    @ParameterizedTest
+    @CsvSource({"top", "top --once"})
+    void topHasTheSameColumnsLiveAndOnce(String line) {
+        String session = "{'authid':'ann','pending_calls':3,'pending_invocations':4}";
+        responses.add(new Response(200, "{\"sessions\":[" + session.replace('\'', '"') + "]}"));
+        responses.add(new Response(200, "{\"history\":[{}]}"));
+        var writer = new PrintWriter(output);
+        var keys = new ByteArrayInputStream("q".getBytes(UTF_8));
+
+        assertThat(execute(line, new Terminal(keys, writer, writer, true))).isZero();
+
+        assertThat(output.toString())
+                .containsIgnoringWhitespaces("AUTHID SESSION IN/S OUT/S QUEUE DROPPED PENDING")
+                .containsIgnoringWhitespaces("ann 3/4");
+    }
+
     @Test
     void topQuitsOnQ() {
         responses.add(new Response(200, "{\"history\":[{}]}"));

@@ -354,10 +354,14 @@ final class AdminRequest {
         if (usesRealm) {
             command.options(Connection.REALM);
         }
+        return adminCommand(command).runs(this::run);
+    }
+
+    /** Adds the options of every command that uses the admin API. */
+    static Command adminCommand(Command command) {
         return command.options(Option.JSON)
                 .connectionOptions(Connection.ADMIN_OPTIONS)
-                .connectionOptions(List.of(Connection.TIMEOUT))
-                .runs(this::run);
+                .connectionOptions(List.of(Connection.TIMEOUT));
     }
 
     private void run(Invocation invocation) throws IOException, InterruptedException {

@@ -18,14 +18,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The layout of a live view of {@code top}.
+ * The columns of a view of {@code top}, and their layout on a screen.
  *
+ * @param defaultSort the field by which the router sorts unless it is given another
  * @param required the columns that fit on a screen of 80 characters
  * @param optional further columns, the most useful first
  */
-record TopLayout(List<String> required, List<String> optional) {
+record TopLayout(String defaultSort, List<String> required, List<String> optional) {
+    private static final String PENDING = "pending_calls/pending_invocations";
+
     static final TopLayout SESSIONS =
             new TopLayout(
+                    "rate_in",
                     List.of(
                             "authid",
                             "session",
@@ -33,7 +37,7 @@ record TopLayout(List<String> required, List<String> optional) {
                             "out/s=rate_out",
                             "queue=queue_bytes",
                             "dropped",
-                            "pending"),
+                            "pending=" + PENDING),
                     List.of(
                             "realm",
                             "node",
@@ -42,6 +46,7 @@ record TopLayout(List<String> required, List<String> optional) {
                             "age"));
     static final TopLayout URIS =
             new TopLayout(
+                    "rate",
                     List.of("uri", "rate", "err/s=error_rate", "mean_ms", "last_error"),
                     List.of("realm", "max_ms", "bytes/s=byte_rate", "kind", "count", "errors"));
 
@@ -50,6 +55,7 @@ record TopLayout(List<String> required, List<String> optional) {
 
     static TopLayout totalsBy(String column) {
         return new TopLayout(
+                "publications",
                 List.of(
                         column,
                         "sessions",
@@ -59,6 +65,16 @@ record TopLayout(List<String> required, List<String> optional) {
                         "dropped",
                         "denials"),
                 List.of("task_ms", "failed_logins", "disconnects", "bytes/s=payload_bytes"));
+    }
+
+    /** Returns all columns, including the one by which the rows are sorted. */
+    Table table(String sort) {
+        return new Table(Stream.concat(required.stream(), optional.stream()).toList())
+                .including(columnOf(sort));
+    }
+
+    private static String columnOf(String sort) {
+        return sort.startsWith("pending_") ? PENDING : sort;
     }
 
     /** Returns lines that neither wrap nor scroll, which would hide the busiest rows. */
@@ -81,16 +97,13 @@ record TopLayout(List<String> required, List<String> optional) {
         lines.add(equals(SESSIONS) ? "pending: calls made/invocations to answer" : "");
         int rows = Math.max(1, screen.rows() - lines.size() - 1 - FOOTER_LINES);
         List<?> visible = items.stream().limit(rows).map(TopLayout::abbreviate).toList();
-        String sorted = sort.startsWith("pending_") ? "pending" : sort;
-        var table = new Table(Stream.concat(required.stream(), optional.stream()).toList());
-        lines.addAll(
-                table.including(sorted).fit(visible, screen.columns(), required.size(), sorted));
+        lines.addAll(table(sort).fit(visible, screen.columns(), required.size(), columnOf(sort)));
         return lines.stream()
                 .map(line -> line.substring(0, Math.min(screen.columns(), line.length())))
                 .toList();
     }
 
-    /** Returns a row with short numbers, such as 1.23M, and one column for what is pending. */
+    /** Returns a row with short numbers, such as 1.23M. */
     private static Map<String, @Nullable Object> abbreviate(Object item) {
         Map<String, @Nullable Object> row = JsonValues.toMap(item);
         row.replaceAll(
@@ -98,7 +111,6 @@ record TopLayout(List<String> required, List<String> optional) {
                         value instanceof Number number && !key.equals("session")
                                 ? format(number)
                                 : value);
-        row.put("pending", row.get("pending_calls") + "/" + row.get("pending_invocations"));
         return row;
     }
 

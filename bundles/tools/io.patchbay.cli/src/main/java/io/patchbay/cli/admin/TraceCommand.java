@@ -58,7 +58,7 @@ public final class TraceCommand {
     }
 
     public static Command command() {
-        return TrafficCommands.adminCommand(
+        return AdminRequest.adminCommand(
                 Command.of(
                                 "trace",
                                 "Follow the messages of a user, session or URI through all nodes.")

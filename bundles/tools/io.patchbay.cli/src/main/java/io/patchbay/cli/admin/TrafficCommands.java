@@ -1,5 +1,7 @@
 package io.patchbay.cli.admin;
 
+import static io.patchbay.cli.admin.AdminRequest.adminCommand;
+
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Invocation;
@@ -19,7 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /** The commands that show the busiest sessions and URIs, and recent failures. */
@@ -41,8 +43,8 @@ public final class TrafficCommands {
     private static final Option SORT =
             Option.of(
                     "-s --sort",
-                    "COLUMN",
-                    "Column to sort by, largest first. Default: rate_in for sessions, rate for URIs.");
+                    "FIELD",
+                    "Field of --json to sort by, largest first. Default: rate_in for sessions, rate for URIs.");
     private static final Option ONCE =
             Option.flag("--once", "Print once, as is done without a terminal.");
     private static final Option KIND =
@@ -51,88 +53,28 @@ public final class TrafficCommands {
                     "KIND",
                     "Show only connection, login, denial, disconnect or goodbye, which is otherwise omitted.");
 
-    private static final Table SESSIONS =
-            Table.of(
-                    "session",
-                    "realm",
-                    "authid",
-                    "node",
-                    "rate_in",
-                    "rate_out",
-                    "byte_rate_in",
-                    "byte_rate_out",
-                    "queue_bytes",
-                    "dropped",
-                    "pending_calls",
-                    "pending_invocations",
-                    "age");
-    private static final Table URIS =
-            Table.of(
-                    "realm",
-                    "kind",
-                    "uri",
-                    "rate",
-                    "byte_rate",
-                    "error_rate",
-                    "mean_ms",
-                    "max_ms",
-                    "count",
-                    "errors",
-                    "last_error");
     private static final Table FAILURES =
             Table.of(
                     "time", "kind", "count", "node", "realm", "authid", "session", "address", "uri",
                     "reason");
-    private static final List<String> TOTALS =
-            List.of(
-                    "sessions",
-                    "calls",
-                    "call_errors",
-                    "publications",
-                    "task_ms",
-                    "payload_bytes",
-                    "dropped",
-                    "denials",
-                    "failed_logins",
-                    "disconnects");
 
     /**
      * @param path what follows {@code /traffic}, with the start of the query
      * @param member the member of the result that has the rows
      */
-    private record View(String path, String member, Table table) {
+    private record View(String path, String member, TopLayout layout) {
         static View named(String name) {
             return switch (name) {
-                case "sessions" -> new View("/sessions?", name, SESSIONS);
-                case "uris" -> new View("/uris?", name, URIS);
-                case "procedures" -> new View("/uris?kind=procedure&", "uris", URIS);
-                case "topics" -> new View("/uris?kind=topic&", "uris", URIS);
-                case "realms" -> new View("", name, totalsBy("realm"));
-                case "nodes" -> new View("", name, totalsBy("node"));
+                case "sessions" -> new View("/sessions?", name, TopLayout.SESSIONS);
+                case "uris" -> new View("/uris?", name, TopLayout.URIS);
+                case "procedures" -> new View("/uris?kind=procedure&", "uris", TopLayout.URIS);
+                case "topics" -> new View("/uris?kind=topic&", "uris", TopLayout.URIS);
+                case "realms" -> new View("", name, TopLayout.totalsBy("realm"));
+                case "nodes" -> new View("", name, TopLayout.totalsBy("node"));
                 default ->
                         throw CommandException.usage(
                                 "VIEW is '" + name + "', expected " + VIEW.description());
             };
-        }
-
-        String defaultSort() {
-            return switch (member) {
-                case "sessions" -> "rate_in";
-                case "uris" -> "rate";
-                default -> "publications";
-            };
-        }
-
-        TopLayout layout() {
-            return switch (member) {
-                case "sessions" -> TopLayout.SESSIONS;
-                case "uris" -> TopLayout.URIS;
-                default -> TopLayout.totalsBy(table.columns().getFirst());
-            };
-        }
-
-        private static Table totalsBy(String column) {
-            return new Table(Stream.concat(Stream.of(column), TOTALS.stream()).toList());
         }
     }
 
@@ -165,12 +107,6 @@ public final class TrafficCommands {
                         .runs(TrafficCommands::showFailures));
     }
 
-    static Command adminCommand(Command command) {
-        return command.options(Option.JSON)
-                .connectionOptions(Connection.ADMIN_OPTIONS)
-                .connectionOptions(List.of(Connection.TIMEOUT));
-    }
-
     private static void showTop(Invocation invocation) throws IOException, InterruptedException {
         View view = View.named(invocation.get(VIEW));
         if (view.path.isEmpty() && Stream.of(SORT, SEARCH, LIMIT).anyMatch(invocation::has)) {
@@ -188,17 +124,20 @@ public final class TrafficCommands {
         boolean isLive =
                 terminal.isInteractive() && !invocation.has(ONCE) && !invocation.has(Option.JSON);
         var client = new AdminClient(invocation, connection);
+        String sort = invocation.find(SORT).orElse(view.layout.defaultSort());
         if (!isLive) {
-            print(invocation, view, client.get(path));
+            print(
+                    invocation,
+                    view.layout.table(sort),
+                    JsonValues.get(client.get(path), view.member));
             return;
         }
-        String sort = invocation.find(SORT).orElse(view.defaultSort());
         try (var screen = new Screen(terminal)) {
             do {
                 Object result = client.get(path);
                 Object totals = view.path.isEmpty() ? result : client.get(totalsPath);
                 List<?> items = JsonValues.asArray(JsonValues.get(result, view.member));
-                screen.show(view.layout().render(items, totals, sort, screen.size()));
+                screen.show(view.layout.render(items, totals, sort, screen.size()));
                 warnIfIncomplete(terminal, result);
             } while (!terminal.isOutputClosed() && !screen.awaitQuit(REFRESH_INTERVAL));
         }
@@ -206,12 +145,12 @@ public final class TrafficCommands {
 
     private static void showFailures(Invocation invocation) throws IOException {
         var connection = new Connection(invocation);
-        var view = new View("/failures?", "failures", FAILURES);
         String path =
                 basePath(invocation, connection)
-                        + view.path
+                        + "/failures?"
                         + query(invocation, KIND, SEARCH, LIMIT, Nodes.ALL);
-        print(invocation, view, new AdminClient(invocation, connection).get(path));
+        Object result = new AdminClient(invocation, connection).get(path);
+        print(invocation, FAILURES, JsonValues.get(result, "failures"));
     }
 
     private static String basePath(Invocation invocation, Connection connection) {
@@ -226,28 +165,22 @@ public final class TrafficCommands {
 
     /** Returns the options that have a value as query parameters of the same names. */
     private static String query(Invocation invocation, Option... options) {
-        return Stream.of(options)
-                .flatMap(
-                        option ->
-                                invocation
-                                        .find(option)
-                                        .map(
-                                                value ->
-                                                        option.name().substring("--".length())
-                                                                + "="
-                                                                + PercentEncoding.encode(value))
-                                        .stream())
-                .collect(Collectors.joining("&"));
+        var query = new StringJoiner("&");
+        for (Option option : options) {
+            String key = option.name().substring("--".length()) + "=";
+            invocation.find(option).ifPresent(it -> query.add(key + PercentEncoding.encode(it)));
+        }
+        return query.toString();
     }
 
-    private static void print(Invocation invocation, View view, @Nullable Object result) {
+    private static void print(Invocation invocation, Table table, @Nullable Object rows) {
         Terminal terminal = invocation.terminal();
         if (!terminal.isInteractive() && !invocation.has(Option.JSON)) {
             // Columns of numbers need names, which must not disturb a script that reads the rows.
-            terminal.err().println(String.join("\t", view.table.columns()));
+            terminal.err().println(String.join("\t", table.titles()));
             terminal.err().flush();
         }
-        view.table.print(invocation, JsonValues.asArray(JsonValues.get(result, view.member)));
+        table.print(invocation, JsonValues.asArray(rows));
     }
 
     static void warnIfIncomplete(Terminal terminal, @Nullable Object result) {

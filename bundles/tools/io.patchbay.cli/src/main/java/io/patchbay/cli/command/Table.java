@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * tab-separated lines without one.
  *
  * @param columns the path of each column's member, optionally preceded by {@code TITLE=}; the
- *     default title is the last key of the path
+ *     default title is the last key of the path. Paths that are joined with a slash share a cell.
  */
 public record Table(List<String> columns) {
     /** The width at which a cell is truncated on a terminal, unless it is in the last column. */
@@ -51,6 +51,10 @@ public record Table(List<String> columns) {
                 : new Table(Stream.concat(columns.stream(), Stream.of(column)).toList());
     }
 
+    public List<String> titles() {
+        return columns.stream().map(Table::title).toList();
+    }
+
     /** Returns the escaped cells of each item. */
     public List<List<String>> rows(List<?> items) {
         return items.stream()
@@ -64,6 +68,10 @@ public record Table(List<String> columns) {
 
     /** A path whose first key names an array selects a member of each element. */
     private static @Nullable Object valueAt(Object item, String path) {
+        if (path.contains("/")) {
+            return String.join(
+                    "/", Stream.of(path.split("/")).map(part -> Values.text(item, part)).toList());
+        }
         String[] keys = path.split("\\.", 2);
         if (keys.length == 2 && JsonValues.get(item, keys[0]) instanceof List<?> elements) {
             return elements.stream().map(element -> Values.text(element, keys[1])).toList();
@@ -95,7 +103,7 @@ public record Table(List<String> columns) {
         } else if (rows.isEmpty()) {
             terminal.info("No entries.");
         } else {
-            rows.addFirst(columns.stream().map(Table::title).toList());
+            rows.addFirst(titles());
             align(rows, MAX_CELL_WIDTH, Integer.MAX_VALUE).forEach(terminal.out()::println);
         }
         terminal.out().flush();
@@ -118,7 +126,7 @@ public record Table(List<String> columns) {
      */
     public List<String> fit(List<?> items, int width, int required, String essential) {
         var cells = new ArrayList<>(rows(items));
-        cells.addFirst(columns.stream().map(Table::title).toList());
+        cells.addFirst(titles());
         int last = columns.size() - (pathOf(columns.getLast()).equals(essential) ? 2 : 1);
         int narrowest = last < required ? MIN_CELL_WIDTH : MAX_CELL_WIDTH;
         List<String> lines = List.of();
