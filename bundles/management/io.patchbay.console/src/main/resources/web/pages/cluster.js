@@ -110,7 +110,8 @@ const LINKS = {
     { title: 'Clock skew', isNumeric: true, cell: (peer) => (peer.connected ? `${integer(peer.clock_skew_ms)} ms` : '–') },
   ],
   actions: (peer) => (peer.connected ? nothing : iconButton(`Forget ${peer.node}`, 'trash', () => forget(peer))),
-  empty: emptyState('diagram-3', 'This node runs alone', 'Start another node and join it to form a cluster.'),
+  empty: emptyState('diagram-3', 'This node runs alone',
+    'Links connect the nodes of a cluster, so there are none yet. To add a node, see docs/guides/clustering.md.'),
 };
 
 export const clusterPage = {

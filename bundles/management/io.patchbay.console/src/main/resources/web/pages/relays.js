@@ -93,7 +93,8 @@ const RELAYS = {
       ? iconButton(`Stop ${relay.name}`, 'stop-circle', () => stop(relay))
       : iconButton(`Start ${relay.name}`, 'play-circle', () => start(relay))}
     ${iconButton(`Remove relay ${relay.name}`, 'trash', () => remove(relay))}`,
-  empty: emptyState('router', 'No relays', 'A relay shares procedures and topics with another router.'),
+  empty: emptyState('router', 'No relays',
+    'A relay shares procedures and topics with a second router. To set up both, see docs/guides/relay.md.'),
 };
 
 export const relaysPage = {

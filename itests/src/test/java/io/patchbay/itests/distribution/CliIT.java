@@ -90,6 +90,7 @@ class CliIT {
         eventually().until(() -> cli.run("bridge dead-letter list orders").contains("422"));
         assertThat(cli.run("session list")).contains("alice", "shop");
         assertThat(cli.run("contract list")).contains("com.example.order");
+        assertThat(cli.run("bundle list")).containsPattern("avro\t\\S+\tactive\tdeploy/");
         eventually().until(() -> cli.run("history subscriptions").contains("receipts"));
     }
 

@@ -42,6 +42,7 @@ public final class Demo {
             Option.of("--duration", "DURATION", "Stop after this time; 0 to run until Ctrl-C.")
                     .withDefault("0s");
     private static final String REALM = "realm1";
+    private static final String SAMPLE_PLUGIN = "connectors/io.patchbay.bridge.avro.jar";
     private static final String PREFIX = "com.example.";
     private static final Map<String, Integer> PRICES =
             new TreeMap<>(Map.of("cake", 4, "coffee", 3, "tea", 2));
@@ -90,6 +91,7 @@ public final class Demo {
                     TemporaryInstance.resource("bridges.json")
                             .replace("PORT", Integer.toString(webhook.getAddress().getPort())));
             serveChat(demo);
+            demo.deploy(demo.environment().home().resolve(SAMPLE_PLUGIN));
             demo.start(Map.of("PATCHBAY_ADMIN_PASSWORD", password));
             URI url = URI.create(demo.instance().url(Connection.URL, "websocket"));
             configure(url, password);

@@ -79,11 +79,20 @@ final class TemporaryInstance implements AutoCloseable {
     void copyBundlesOf(Path other) throws IOException {
         Path features = other.resolve("etc/features.properties");
         write("features.properties", Files.exists(features) ? Files.readString(features) : "");
-        Path deploy = Files.createDirectories(environment.base().resolve("deploy"));
         for (Path jar : new LocalInstance(other).list("deploy")) {
             if (jar.toString().endsWith(".jar")) {
-                Files.copy(jar, deploy.resolve(jar.getFileName()));
+                deploy(jar);
             }
+        }
+    }
+
+    /**
+     * Copies a jar to {@code deploy/}, unless the operator has removed it from the installation.
+     */
+    void deploy(Path jar) throws IOException {
+        Path deploy = Files.createDirectories(environment.base().resolve("deploy"));
+        if (Files.exists(jar)) {
+            Files.copy(jar, deploy.resolve(jar.getFileName()));
         }
     }
 
