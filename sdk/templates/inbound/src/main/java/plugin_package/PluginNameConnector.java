@@ -39,7 +39,7 @@ public final class PluginNameConnector implements BridgeConnector {
         return new SpoolConnection(settings.directory());
     }
 
-    /** Answers "patchbay bridge test". With a real broker, log in and wait for its reply. */
+    /** Answers "patchbay bridge link test". With a real broker, log in and wait for its reply. */
     @Override
     public String test(String name, ConfigReader reader) throws IOException {
         Path directory = SettingsBinder.bind(PluginNameSettings.class, reader).directory();

@@ -301,13 +301,13 @@ class CliIT {
     void testsLinkBeforeAndAfterItIsStored() throws Exception {
         try (TestPeer peer = TestPeer.http()) {
             String link = "trial --connector http --set url=" + peer.url();
-            assertThat(cli.run("bridge test " + link))
+            assertThat(cli.run("bridge link test " + link))
                     .contains("Link trial can connect: the server answered");
-            cli.expect(5, "bridge test trial");
+            cli.expect(5, "bridge link test trial");
             cli.run("bridge link add " + link);
 
             peer.respond(request -> TestPeer.response(401, ""));
-            assertThat(cli.expect(1, "bridge test trial").err())
+            assertThat(cli.expect(1, "bridge link test trial").err())
                     .contains("failed: the server answered a HEAD request with HTTP status 401");
             cli.run("bridge link delete trial");
         }

@@ -97,7 +97,7 @@ class AdminCommandsTest {
                     bridge add m --from a/b -r shop|POST /bridges {"name":"m","from":{"topics":"a/b"},"action":{"realm":"shop","type":"wamp_publish"}}
                     user update a -s password=1234 -s meta.x=1.50 -r shop|PUT /realms/shop/users/a {"password":"1234","meta":{"x":1.5}}
                     realm update shop -s description=[old] -s sso_realm_uri=null|PUT /realms/shop {"description":"[old]","sso_realm_uri":null}
-                    bridge test -s secret=73914e25 -s a=1234.50 -s b=-0 -s c=7|POST /services/test_bridge_link {"secret":"73914e25","a":"1234.50","b":"-0","c":7}
+                    bridge link test -s secret=73914e25 -s a=1234.50 -s b=-0 -s c=7|POST /services/test_bridge_link {"secret":"73914e25","a":"1234.50","b":"-0","c":7}
                     bridge dead-letter purge m --id 3 --node n2|DELETE /bridges/m/dead_letters?node=n2&ids=3
                     """)
     void buildsRequest(String line, String request) {

@@ -92,9 +92,9 @@ public interface BridgeConnector {
     BrokerConnection open(String name, ConfigReader settings) throws Exception;
 
     /**
-     * Checks that the broker accepts a connection with the settings, for {@code bridge test}. Must
-     * not send records, nor disturb a link that runs with the same settings. May block for several
-     * seconds.
+     * Checks that the broker accepts a connection with the settings, for {@code bridge link test}.
+     * Must not send records, nor disturb a link that runs with the same settings. May block for
+     * several seconds.
      *
      * <p>Return only after the broker has answered. The default fails, because a successful {@link
      * #open} does not prove that.

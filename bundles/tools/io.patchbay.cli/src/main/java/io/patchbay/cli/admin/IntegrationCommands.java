@@ -203,17 +203,7 @@ public final class IntegrationCommands {
                         delete("delete", MAPPING, "Delete a mapping.")
                                 .example("orders")
                                 .confirm("Delete mapping {mapping}?")
-                                .done("Deleted mapping {mapping}."),
-                        withLink(
-                                        post(
-                                                "test",
-                                                "/services/test_bridge_link",
-                                                "Connect with a link without storing it, or with a stored link."))
-                                .example(
-                                        "erp --connector http --set url=https://erp.example.com/hooks")
-                                .example("erp")
-                                .onNode()
-                                .done("Link {name} can connect: {result}."))
+                                .done("Deleted mapping {mapping}."))
                 .subcommands(List.of(links(), deadLetters()));
     }
 
@@ -317,6 +307,15 @@ public final class IntegrationCommands {
                         .example("mqtt --connector mqtt --set endpoint=localhost:1883")
                         .exchange(IntegrationCommands::addLink)
                         .renderer(IntegrationCommands::printLink),
+                withLink(
+                                post(
+                                        "test",
+                                        "/services/test_bridge_link",
+                                        "Connect with a link without storing it, or with a stored link."))
+                        .example("erp --connector http --set url=https://erp.example.com/hooks")
+                        .example("erp")
+                        .onNode()
+                        .done("Link {name} can connect: {result}."),
                 get("get", LINK, "Print a link without its secrets.").onNode().example("erp"),
                 put("update", LINK, "Change fields of a link, or replace it with --file.")
                         .example("erp --set timeout=30s")
