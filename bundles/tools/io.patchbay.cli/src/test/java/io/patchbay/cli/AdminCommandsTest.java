@@ -215,7 +215,7 @@ class AdminCommandsTest {
 
         assertThat(requests.getFirst()).contains("n2");
         assertThat(requests.getLast()).containsAnyOf("node=*", "\"node\":\"*\"");
-        assertThat(output.toString()).contains("no answer from: n3");
+        assertThat(output.toString()).contains("no answer from: n3", "patchbay cluster status");
     }
 
     @ParameterizedTest
@@ -255,6 +255,16 @@ class AdminCommandsTest {
         execute(line.replace("URI", uri));
 
         assertThat(output.toString()).contains(text.replace("URI", uri));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"realm list, true", "realm list --json, false"})
+    void explainsMissingAuthenticationMethodsOnlyInTable(String line, boolean isExplained) {
+        responses.add(new Response(200, "[{\"uri\":\"shop\"}]"));
+
+        assertThat(execute(line)).isZero();
+
+        assertThat(output.toString().contains("(inherited or default)")).isEqualTo(isExplained);
     }
 
     @Test

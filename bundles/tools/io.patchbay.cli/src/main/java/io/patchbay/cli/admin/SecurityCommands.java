@@ -83,7 +83,12 @@ public final class SecurityCommands {
                 "realm",
                 "Manage realms.",
                 get("list", "/realms", "List the realms.")
-                        .columns("realm=uri", "security=security_status", "authmethods", "description"),
+                        .exchange(SecurityCommands::realms)
+                        .columns(
+                                "realm=uri",
+                                "security=security_status",
+                                "authmethods",
+                                "description"),
                 post("add", "/realms", "Add a realm.")
                         .example("com.example.shop --description 'Orders and prices'")
                         .namedBy("uri", "URI", "URI of the realm")
@@ -121,6 +126,13 @@ public final class SecurityCommands {
                                 Option.flag("--force", "Delete the realm even if it has users."))
                         .confirm("Delete realm {uri} and close its sessions?")
                         .done("Deleted realm {uri}."));
+    }
+
+    private static @Nullable Object realms(AdminRequest.Call call) throws IOException {
+        Object realms = call.send("GET");
+        return call.invocation().has(Option.JSON)
+                ? realms
+                : withDefault(realms, "authmethods", "(inherited or default)");
     }
 
     public static Command user() {
@@ -240,7 +252,7 @@ public final class SecurityCommands {
                 "Manage permissions, and find out why an action is denied.",
                 get("list", GRANTS, "List the grants.")
                         .columns(GRANT_TABLE.columns().toArray(String[]::new))
-                        .exchange(call -> withEffects(call.send("GET"))),
+                        .exchange(call -> withDefault(call.send("GET"), "effect", "allow")),
                 get(
                                 "check",
                                 "/realms/{realm}/permission_check",
@@ -302,12 +314,12 @@ public final class SecurityCommands {
         return permission.contains(".") ? permission : "wamp." + permission;
     }
 
-    /** Adds the default effect, which the API omits. */
-    private static List<Object> withEffects(@Nullable Object grants) {
+    /** Adds a member to the items of a list in which the API has omitted it. */
+    private static List<Object> withDefault(@Nullable Object list, String key, String value) {
         var result = new ArrayList<Object>();
-        for (Object grant : JsonValues.asArray(grants)) {
-            Map<String, @Nullable Object> fields = JsonValues.toMap(grant);
-            fields.putIfAbsent("effect", "allow");
+        for (Object item : JsonValues.asArray(list)) {
+            Map<String, @Nullable Object> fields = JsonValues.toMap(item);
+            fields.putIfAbsent(key, value);
             result.add(fields);
         }
         return result;
@@ -332,7 +344,7 @@ public final class SecurityCommands {
                         + Values.text(decision, "message"));
         String roles = Values.text(decision, "roles");
         terminal.println("Roles: " + (roles.isEmpty() ? "(none)" : roles));
-        List<Object> grants = withEffects(JsonValues.get(decision, "grants"));
+        List<Object> grants = withDefault(JsonValues.get(decision, "grants"), "effect", "allow");
         if (!grants.isEmpty()) {
             terminal.println("Matching grants:");
             GRANT_TABLE.print(invocation, grants);

@@ -119,11 +119,12 @@ public final class Invocation {
         exitCode = ExitCode.FAILURE.value();
         if (!nodes.equals(unansweredNodes)) {
             unansweredNodes = nodes;
+            String advice = advise(". See 'patchbay cluster status', or use --node for the cause.");
             terminal()
                     .info(
                             "The result is incomplete; no answer from: "
                                     + Terminal.escape(nodes)
-                                    + ". Use --node to see the cause.");
+                                    + advice);
         }
     }
 
