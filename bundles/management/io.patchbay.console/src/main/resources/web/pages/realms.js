@@ -34,7 +34,7 @@ function create() {
         ({ usernames: authmethod === 'anonymous' ? 'anonymous' : 'all', authmethod, cidr })));
       await api.post('/realms', { ...realm, sources });
       selectRealm(realm.uri);
-      return `Created realm ${realm.uri}. Add users and grants next.`;
+      return `Added realm ${realm.uri}. Add users and grants next.`;
     },
   });
 }

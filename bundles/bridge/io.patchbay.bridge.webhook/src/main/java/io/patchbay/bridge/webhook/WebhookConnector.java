@@ -81,10 +81,12 @@ public final class WebhookConnector implements BridgeConnector {
             if (REFUSALS.contains(status) || status / 100 == 3) {
                 throw new IOException(answer);
             }
-            // Some frameworks answer 404 instead of 405 if a path has only a POST route.
-            return status == 404
-                    ? answer + "; check the path, unless it accepts only POST"
-                    : answer;
+            return switch (status) {
+                case 405, 501 -> answer + ", which is normal for a webhook that accepts only POST";
+                // Some frameworks answer 404 instead of 405 if a path has only a POST route.
+                case 404 -> answer + "; check the path, unless it accepts only POST";
+                default -> answer;
+            };
         }
     }
 

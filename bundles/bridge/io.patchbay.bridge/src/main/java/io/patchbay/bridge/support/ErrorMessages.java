@@ -4,6 +4,7 @@ import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.MalformedDocumentException;
 
 import java.io.IOException;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class ErrorMessages {
             return name;
         }
         return cause.getClass() == IOException.class
+                        || cause.getClass() == MalformedDocumentException.class
                         || cause instanceof OutboundException
                         || cause instanceof ConnectorException
                 ? message

@@ -95,12 +95,12 @@ public final class SecurityCommands {
                         .field("description", DESCRIPTION)
                         .field("authmethods", AUTH_METHODS)
                         .document()
-                        .done("Created realm {uri}.")
+                        .done("Added realm {uri}.")
                         .nextSteps(
                                 "A client needs a user, a source and a grant to use it:\n"
                                         + "  patchbay user add NAME --realm {uri}\n"
                                         + "  patchbay source add all --method wampcra --cidr 127.0.0.0/8 --realm {uri}\n"
-                                        + "  patchbay grant add NAME call,register com.example. --match prefix --realm {uri}"),
+                                        + "  patchbay grant add NAME call,register {uri}. --match prefix --realm {uri}"),
                 get("get", REALM, "Print a realm.").example("realm1"),
                 put("update", REALM, "Change settings of a realm.")
                         .example("realm1 --set allow_connections=false")
