@@ -8,7 +8,7 @@ export const MASTER_REALM = 'com.leapsight.bondy';
 export const MASTER_ALIAS = 'master';
 
 /** The URI as a whole word. In double quotes it cites JSON, where the alias is not valid. */
-const MASTER_URI = new RegExp(`(?<![\\w."/])${MASTER_REALM.replaceAll('.', '\\.')}(?!\\.?\\w)`, 'g');
+const MASTER_URI = new RegExp(`(?<![^\\s'(])${MASTER_REALM.replaceAll('.', '\\.')}(?=[.,:;?')]*(\\s|$))`, 'g');
 
 /** Names the master realm by its alias. For everything that is displayed, except JSON and payloads. */
 export const withMasterAlias = (text) => (typeof text === 'string' ? text.replace(MASTER_URI, MASTER_ALIAS) : text);

@@ -247,6 +247,8 @@ class AdminCommandsTest {
                     group add ops -r URI|200|{"name":"ops"}|to realm master.
                     realm get shop|403|{"message":"not in realm 'URI'"}|not in realm 'master'
                     realm get shop|403|{"message":"cannot call URI.ping"}|cannot call URI.ping
+                    realm get shop|403|{"message":"not in URI-prod"}|not in URI-prod
+                    realm get shop|403|{"message":"not in old-URI"}|not in old-URI
                     """)
     void namesMasterRealmByItsAliasExceptInData(String line, int status, String body, String text) {
         String uri = "com.leapsight.bondy";

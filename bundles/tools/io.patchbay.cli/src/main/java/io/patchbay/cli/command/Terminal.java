@@ -32,9 +32,9 @@ public record Terminal(InputStream in, PrintWriter out, PrintWriter err, boolean
     /** The URI as a whole word. In double quotes it cites JSON, where the alias is not valid. */
     private static final Pattern MASTER_URI =
             Pattern.compile(
-                    "(?<![\\w.\"/])"
+                    "(?<![^\\s'(])"
                             + Pattern.quote(RealmDirectory.MASTER.toString())
-                            + "(?!\\.?\\w)");
+                            + "(?=[.,:;?')]*(\\s|$))");
 
     private static final Duration PROGRESS_DELAY = Duration.ofMillis(400);
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
