@@ -28,6 +28,7 @@ import io.patchbay.wamp.codec.MessageCodec;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,11 @@ import java.util.stream.Stream;
  * <p>Specification: Advanced Profile, "Session Testament".
  */
 final class Testaments {
-    /** The inter-node procedure that replicates a session's identity and all its testaments. */
+    /**
+     * The inter-node procedure that replicates a session's identity and all its testaments. A
+     * fourth argument of {@code true} means that the session has ended, and that the backup must
+     * publish them.
+     */
     static final Uri REPLICATE = Uri.of("wamp.session.testaments");
 
     /** How long an unreachable node has to reconnect before its testaments are published. */
@@ -284,11 +289,14 @@ final class Testaments {
         String node = realm.peers().localNodeName();
         // A removal must stay too small to be charged, so that a full realm cannot refuse it.
         boolean isRemoval = encoded.isEmpty();
-        Payload arguments =
-                isRemoval
-                        ? Payload.of(node, encoded)
-                        : Payload.of(node, encoded, IdentityCodec.encode(session.identity()));
-        var request = new Message.Call(1, Dict.EMPTY, REPLICATE, arguments);
+        var arguments = new ArrayList<Object>(List.of(node, encoded));
+        if (!isRemoval) {
+            arguments.add(IdentityCodec.encode(session.identity()));
+            if (!session.isOpen()) {
+                arguments.add(true);
+            }
+        }
+        var request = new Message.Call(1, Dict.EMPTY, REPLICATE, Payload.of(arguments.toArray()));
         Consumer<@Nullable Message> onResponse =
                 response -> {
                     // A backup that has no room to decode the update still has the earlier
@@ -305,7 +313,7 @@ final class Testaments {
                 response -> session.loop().execute(() -> onResponse.accept(response)));
     }
 
-    /** Stores the testaments of a remote session, replacing any earlier replica. */
+    /** Stores or publishes the testaments of a remote session, replacing any earlier replica. */
     void storeReplica(MetaCall call) {
         RouterSession caller = call.caller();
 
@@ -318,7 +326,9 @@ final class Testaments {
             var testaments = new SessionTestaments(realm.broker(), surrogate);
             testaments.decode(encoded);
             long bytes = REPLICA_BYTES + RouterSession.sizeOf(identity) + testaments.heapBytes();
-            if (replicaMemory.tryReserve(bytes, Use.STATE)) {
+            if (Boolean.TRUE.equals(call.get(3))) {
+                testaments.publishAll(remaining -> {});
+            } else if (replicaMemory.tryReserve(bytes, Use.STATE)) {
                 NodeReplicas ofNode = replicas.computeIfAbsent(node, NodeReplicas::new);
                 ofNode.bySession.put(caller.id(), new Replica(testaments, bytes));
             }

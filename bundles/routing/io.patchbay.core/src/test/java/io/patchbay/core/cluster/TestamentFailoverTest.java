@@ -197,11 +197,13 @@ class TestamentFailoverTest {
         nodes.get(0).drain();
         client.disconnect();
         assertAllReceived(CACHED_TOPIC);
+        allowAll(authorizer);
+        assertAllReceived(TOPIC);
+
         nodes.isolate(0);
         nodes.get(1).advance(PAST_GRACE_PERIOD);
         allowAll(authorizer);
-
-        assertAllReceived(TOPIC);
+        subscribers.forEach(it -> assertThat(it.received(Message.Event.class)).isEmpty());
     }
 
     /** Answers the requests to an authorizer until there are no more. */
