@@ -14,6 +14,7 @@ import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.distribution.RouterProcess;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -201,18 +202,25 @@ final class StorageFaults {
         }
         assertThat(holders).as("nodes with files of %s", target).isNotEmpty();
         int node = anyOf(holders);
-        if (!isRunning) {
-            kill(node);
+        Path file;
+        // An event in progress may be on this disk only. Its loss is reported, but not repairable.
+        Closeable pause = workload.pauseWrites();
+        try (pause) {
+            if (!isRunning) {
+                kill(node);
+            }
+            List<Path> files = volumes.files(node, target.files);
+            boolean isQueue = target == Target.QUEUE || target == Target.COPY;
+            file =
+                    isQueue
+                            ? files.stream()
+                                    .max(
+                                            Comparator.comparingLong(
+                                                    each -> each.toFile().lastModified()))
+                                    .orElseThrow()
+                            : anyOf(files);
+            damage(file, damage, isQueue ? UNSENT_BYTES : Long.MAX_VALUE);
         }
-        List<Path> files = volumes.files(node, target.files);
-        boolean isQueue = target == Target.QUEUE || target == Target.COPY;
-        Path file =
-                isQueue
-                        ? files.stream()
-                                .max(Comparator.comparingLong(each -> each.toFile().lastModified()))
-                                .orElseThrow()
-                        : anyOf(files);
-        damage(file, damage, isQueue ? UNSENT_BYTES : Long.MAX_VALUE);
         awaitWrites(node);
         if (isRunning) {
             if (target == Target.LOG) {

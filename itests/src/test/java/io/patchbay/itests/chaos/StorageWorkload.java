@@ -16,6 +16,7 @@ import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.itests.distribution.RouterProcess;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -30,6 +31,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 
 /**
@@ -57,6 +60,10 @@ final class StorageWorkload implements AutoCloseable {
     private final Queue<String> retainedTopics = new ConcurrentLinkedQueue<>();
     private final HttpServer destination;
     private final Set<Long> delivered = ConcurrentHashMap.newKeySet();
+
+    /** Writes share this lock, and {@link #pauseWrites} excludes them. */
+    private final ReadWriteLock writing = new ReentrantReadWriteLock(true);
+
     private volatile boolean isDestinationUp;
     private List<InetSocketAddress> nodes;
     private String start;
@@ -155,7 +162,22 @@ final class StorageWorkload implements AutoCloseable {
         return call(node, "wamp.history.read", List.of(HISTORY_PREFIX), Map.of("match", "prefix"));
     }
 
+    /** Waits for the writes in progress, and holds back others until the result is closed. */
+    Closeable pauseWrites() {
+        writing.writeLock().lock();
+        return writing.writeLock()::unlock;
+    }
+
     private void write(Kind kind, int node) throws IOException {
+        writing.readLock().lock();
+        try {
+            send(kind, node);
+        } finally {
+            writing.readLock().unlock();
+        }
+    }
+
+    private void send(Kind kind, int node) throws IOException {
         Write write = ledger.begin(kind, node);
         switch (kind) {
             case HISTORY -> publish(write, topicOf(write.id()));

@@ -7,6 +7,7 @@ import io.patchbay.bridge.failover.SimulatedCluster.Member;
 import io.patchbay.bridge.mapping.MappingData;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.journal.Journal;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
@@ -193,6 +194,31 @@ class QueueDurabilityTest {
 
         assertThat(DamageReports.totals(DataOwner.Kind.QUEUE).repairedBytes() > before)
                 .isEqualTo(isReplicaIntact);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deletedSegmentStaysDamagedOnlyAsFarAsItWasNotCopied(boolean isAllCopied)
+            throws IOException {
+        Journal journal = node("n1").outbox.files().journal();
+        long copiedEnd = journal.end();
+        if (!isAllCopied) {
+            journal.append(new byte[10], 10);
+            journal.commit();
+        }
+        long uncopiedBytes = journal.end() - copiedEnd;
+        cluster.kill("n1");
+        damage("n1/queue" + SEGMENT, Fault.DELETE);
+        cluster.advanceSeconds(8);
+        DamageReports.Totals before = DamageReports.totals(DataOwner.Kind.QUEUE);
+
+        cluster.start("n1");
+        cluster.advanceSeconds(2);
+
+        DamageReports.Totals after = DamageReports.totals(DataOwner.Kind.QUEUE);
+        assertThat(after.damagedBytes() - before.damagedBytes())
+                .isEqualTo(copiedEnd + uncopiedBytes);
+        assertThat(after.repairedBytes() - before.repairedBytes()).isEqualTo(copiedEnd);
     }
 
     @Test
