@@ -326,11 +326,15 @@ final class Testaments {
             var testaments = new SessionTestaments(realm.broker(), surrogate);
             testaments.decode(encoded);
             long bytes = REPLICA_BYTES + RouterSession.sizeOf(identity) + testaments.heapBytes();
-            if (Boolean.TRUE.equals(call.get(3))) {
-                testaments.publishAll(remaining -> {});
-            } else if (replicaMemory.tryReserve(bytes, Use.STATE)) {
-                NodeReplicas ofNode = replicas.computeIfAbsent(node, NodeReplicas::new);
-                ofNode.bySession.put(caller.id(), new Replica(testaments, bytes));
+            if (replicaMemory.tryReserve(bytes, Use.STATE)) {
+                var replica = new Replica(testaments, bytes);
+                if (Boolean.TRUE.equals(call.get(3))) {
+                    Runnable task = () -> testaments.publishAll(remaining -> release(replica));
+                    caller.loopState().runOrQueue(caller.realm(), task);
+                } else {
+                    NodeReplicas ofNode = replicas.computeIfAbsent(node, NodeReplicas::new);
+                    ofNode.bySession.put(caller.id(), replica);
+                }
             }
         }
         call.respond();
