@@ -107,7 +107,11 @@ final class ClientConnections implements ConnectionAcceptor {
     void awaitTestamentsOf(Runnable close) {
         List<LoopState> loops = context.loops().all(); // omits a loop once it has no connections
         close.run();
-        await(() -> loops.stream().noneMatch(LoopState::hasQueuedTasks), TESTAMENT_TIMEOUT);
+        if (!await(() -> loops.stream().noneMatch(LoopState::hasQueuedTasks), TESTAMENT_TIMEOUT)) {
+            LOG.warn(
+                    "Stopping with work still queued after {} s; testaments may be lost",
+                    TESTAMENT_TIMEOUT.toSeconds());
+        }
     }
 
     /**

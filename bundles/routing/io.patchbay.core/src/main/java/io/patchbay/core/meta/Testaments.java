@@ -121,10 +121,8 @@ final class Testaments {
         replicaMemory.close();
     }
 
-    private void release(@Nullable Replica removed) {
-        if (removed != null) {
-            replicaMemory.adjust(-removed.bytes);
-        }
+    private void release(Replica removed) {
+        replicaMemory.adjust(-removed.bytes);
     }
 
     Map<String, MetaProcedure> byName() {
@@ -208,13 +206,25 @@ final class Testaments {
         RouterSession session = testaments.session;
         bySession.remove(session.id());
         Runnable releaseMemory = session.memory().account().retain();
-        var published = new CompletableFuture<Void>();
-        Runnable task =
+        runBeforeNewSessions(
+                session,
                 () -> {
                     try {
                         publishAndUpdateReplica(testaments);
                     } finally {
                         releaseMemory.run();
+                    }
+                });
+    }
+
+    /** Runs a task in the realm's turn on the session's loop. See {@link #pauseUntilPublished}. */
+    private void runBeforeNewSessions(RouterSession session, Runnable publication) {
+        var published = new CompletableFuture<Void>();
+        Runnable task =
+                () -> {
+                    try {
+                        publication.run();
+                    } finally {
                         published.complete(null);
                     }
                 };
@@ -319,18 +329,23 @@ final class Testaments {
 
         Node node = realm.peers().node(call.string(0, "node"));
         List<Object> encoded = call.list(1, "testaments");
-        removeReplica(caller.id());
+        boolean hasEnded = Boolean.TRUE.equals(call.get(3));
+        boolean wasAdmitted = removeReplica(caller.id());
         if (node != null && !encoded.isEmpty()) {
             Identity identity = IdentityCodec.decode(MetaCall.dict("identity", call.get(2)));
             RouterSession surrogate = SurrogateSession.open(caller, identity, response -> {});
             var testaments = new SessionTestaments(realm.broker(), surrogate);
             testaments.decode(encoded);
             long bytes = REPLICA_BYTES + RouterSession.sizeOf(identity) + testaments.heapBytes();
-            if (replicaMemory.tryReserve(bytes, Use.STATE)) {
+            // An ended session sends a part of the replica that was just released, and must not
+            // lose it because the realm has filled up since.
+            if (hasEnded && wasAdmitted
+                    ? replicaMemory.reserve(bytes)
+                    : replicaMemory.tryReserve(bytes, Use.STATE)) {
                 var replica = new Replica(testaments, bytes);
-                if (Boolean.TRUE.equals(call.get(3))) {
-                    Runnable task = () -> testaments.publishAll(remaining -> release(replica));
-                    caller.loopState().runOrQueue(caller.realm(), task);
+                if (hasEnded) {
+                    runBeforeNewSessions(
+                            caller, () -> testaments.publishAll(remaining -> release(replica)));
                 } else {
                     NodeReplicas ofNode = replicas.computeIfAbsent(node, NodeReplicas::new);
                     ofNode.bySession.put(caller.id(), replica);
@@ -340,9 +355,14 @@ final class Testaments {
         call.respond();
     }
 
-    private void removeReplica(long session) {
-        Stream.concat(replicas.values().stream(), orphaned.stream())
-                .forEach(ofNode -> release(ofNode.bySession.remove(session)));
+    /** Returns whether the session had a replica. */
+    private boolean removeReplica(long session) {
+        List<Replica> removed =
+                Stream.concat(replicas.values().stream(), orphaned.stream())
+                        .flatMap(ofNode -> Stream.ofNullable(ofNode.bySession.remove(session)))
+                        .toList();
+        removed.forEach(this::release);
+        return !removed.isEmpty();
     }
 
     /**

@@ -17,6 +17,8 @@ import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -162,8 +164,9 @@ class TestamentFailoverTest {
         assertPublishedOnceAfterNodeIsGone(sessions);
     }
 
-    @Test
-    void backupPublishesWhatAStoppingNodeCannotAuthorize() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backupPublishesWhatAStoppingNodeCannotAuthorize(boolean isBackupFull) {
         String realm =
                 """
                 [{"uri": "realm1", "authmethods": ["anonymous", "ticket"],
@@ -194,11 +197,23 @@ class TestamentFailoverTest {
             subscriber.next(Message.Subscribed.class);
         }
 
+        var fillers = new ArrayList<MemoryAccount>();
+        for (int node : isBackupFull ? List.of(1, 2) : List.<Integer>of()) {
+            MemoryBudget budget = nodes.get(node).realm().policy().memory();
+            // An account may only take a share of the room that the others leave.
+            for (long room = Long.MAX_VALUE; room > 100; ) {
+                fillers.add(budget.openUnsheddable("the test"));
+                room = fillers.getLast().threshold(MemoryBudget.Use.STATE);
+                fillers.getLast().reserve(room);
+            }
+        }
+
         nodes.get(0).drain();
         client.disconnect();
         assertAllReceived(CACHED_TOPIC);
         allowAll(authorizer);
         assertAllReceived(TOPIC);
+        fillers.forEach(MemoryAccount::close);
 
         nodes.isolate(0);
         nodes.get(1).advance(PAST_GRACE_PERIOD);
