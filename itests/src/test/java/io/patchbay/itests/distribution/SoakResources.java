@@ -184,9 +184,16 @@ final class SoakResources {
     }
 
     private double level(int node, Resource resource, int third) {
-        // Disk use is a sawtooth, whose peaks matter. The others have spikes, such as the memory of
-        // a running password hash.
-        int percentile = resource == Resource.DISK ? 90 : 50;
+        int percentile =
+                switch (resource) {
+                    // A sawtooth, whose peaks matter.
+                    case DISK -> 90;
+                    // Rises by about 6 MiB for minutes at a time, on one node after the other, and
+                    // then returns. A leak would also raise the lower level.
+                    case DIRECT -> 25;
+                    // These have spikes, such as the memory of a running password hash.
+                    default -> 50;
+                };
         double[] values =
                 samplesOf(node)
                         .filter(it -> third(it.minute()) == third)
