@@ -58,6 +58,7 @@ public final class RouterProcess extends TestRouter {
             throws IOException {
         var router = new RouterProcess(jvmOptions);
         router.withHome(home).withBase(folder.resolve("an operator's folder")).base();
+        RouterLogs.add(router);
         return router;
     }
 
