@@ -22,6 +22,7 @@ import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 
 /**
  * Tests deployment and reconfiguration of a running router through file changes alone. Each test
@@ -178,6 +179,26 @@ class HotDeployByFilesIT {
                 "keeping the previous configuration");
         Client.overRawSocket(port, Format.JSON).close();
         Files.writeString(router.etc(RAW_SOCKET_CFG), original);
+    }
+
+    @Test
+    void keepsListenerWhileItsFileIsRewritten() throws Exception {
+        String original = Files.readString(router.etc(RAW_SOCKET_CFG));
+        Path file = Files.writeString(router.etc(RAW_SOCKET_CFG), "");
+
+        // The error in another file shows that the router has polled while this one was truncated.
+        Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout = later");
+        var logged = new FutureTask<>(() -> router.awaitLog("ERROR", "hello.timeout = later"));
+        Thread.startVirtualThread(logged);
+        while (!logged.isDone()) {
+            Files.writeString(file, "");
+        }
+        Files.writeString(file, original);
+        logged.get();
+
+        Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout = 30s");
+        eventually().until(() -> router.problems("config_rejected").isEmpty());
+        assertThat(router.port("rawsocket-default")).isEqualTo(port);
     }
 
     @Test

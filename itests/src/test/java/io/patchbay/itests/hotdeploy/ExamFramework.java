@@ -162,7 +162,9 @@ final class ExamFramework implements AutoCloseable {
                         frameworkProperty("patchbay.base").value(base.toString()),
                         frameworkProperty("patchbay.home").value(distribution.toString()),
                         frameworkProperty("org.osgi.framework.bsnversion").value("multiple"),
-                        frameworkProperty("felix.fileinstall.poll").value("20"),
+                        frameworkProperty("patchbay.watch.interval").value("20"),
+                        frameworkProperty("felix.fileinstall.poll")
+                                .value(Long.toString(Long.MAX_VALUE)),
                         frameworkProperty("felix.fileinstall.dir")
                                 .value(base.resolve("etc").toString()),
                         frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),

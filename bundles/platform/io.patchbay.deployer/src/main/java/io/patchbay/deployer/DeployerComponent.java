@@ -4,7 +4,6 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.framework.ComponentInspector;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.support.concurrent.Threads;
@@ -27,11 +26,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,19 +39,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Connects the {@link Deployer} to the framework. FileInstall watches {@code deploy/} and {@code
- * etc/features.properties}, and passes the changed files to this component instead of installing
- * them itself.
+ * Connects the {@link Deployer} to the framework, and passes it the changes in {@code etc/} and
+ * {@code deploy/}.
  */
 @Component(
         name = DeployerComponent.PID,
         immediate = true,
         property = "patchbay.ready=bundles",
         service = {ReadyCheck.class, MetricSource.class})
-public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, MetricSource {
+public final class DeployerComponent implements ReadyCheck, MetricSource {
     static final String PID = "io.patchbay.deployer";
-
-    private static final String FILE_INSTALL = "felix.fileinstall.";
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable ManagementEvents events;
@@ -64,8 +58,7 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
     private final ProblemReporter launcherProblems = new ProblemReporter();
     private final ProblemReporter clusterProblems = new ProblemReporter();
     private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Threads.factory("patchbay-bundle-comparison"));
+            Executors.newSingleThreadScheduledExecutor(Threads.factory("patchbay-deployer-timer"));
     private final Deployer deployer;
     private final LiveSettings<DeployerSettings> settings =
             new LiveSettings<>(DeployerSettings.class);
@@ -75,7 +68,8 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
             BundleContext context,
             Map<String, Object> properties,
             @Reference ServiceComponentRuntime components,
-            @Reference ConfigurationAdmin configurations)
+            @Reference ConfigurationAdmin configurations,
+            @Reference ArtifactInstaller configInstaller)
             throws IOException {
         settings.load(properties);
         Path home = directory(context, "patchbay.home");
@@ -95,13 +89,15 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
         context.registerService(ClusterProtocol.class, inventory, null);
         ConfigurationListener listener = event -> deployer.configurationChanged();
         context.registerService(ConfigurationListener.class, listener, null);
-        context.registerService(ArtifactInstaller.class, this, null);
         context.registerService(ReadyCheck.class, NodeHealth::fatalProblems, null);
         serveLauncher(context);
-        watchJars(context, configurations, base.resolve("deploy"));
+        var files = new FileChanges(base, configInstaller, deployer);
+        files.poll();
         context.registerService(ReadyCheck.class, deployer.verifier(), null);
         deployer.start(inventory::update);
         timer.scheduleWithFixedDelay(this::reportDifferences, 1, 1, TimeUnit.SECONDS);
+        long interval = Long.parseLong(context.getProperty("patchbay.watch.interval"));
+        timer.scheduleWithFixedDelay(files::poll, interval, interval, TimeUnit.MILLISECONDS);
     }
 
     private void reportDifferences() {
@@ -129,29 +125,6 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
                 .toAbsolutePath();
     }
 
-    /**
-     * Adds a FileInstall watcher for jars. The launcher's watchers skip jars, because FileInstall
-     * would install those that it finds before this service is registered.
-     */
-    private static void watchJars(
-            BundleContext context, ConfigurationAdmin configurations, Path deploy)
-            throws IOException {
-        var watcher = new HashMap<String, Object>();
-        watcher.put(FILE_INSTALL + "dir", deploy.toString());
-        watcher.put(FILE_INSTALL + "filter", ".*\\.jar");
-        watcher.put(FILE_INSTALL + "subdir.mode", "skip");
-        watcher.put(FILE_INSTALL + "noInitialDelay", "true");
-        // The file system reports no event for a file whose symbolic link gets a new target.
-        watcher.put(FILE_INSTALL + "disableNio2", "true");
-        for (String key : new String[] {"poll", "tmpdir", "log.level"}) {
-            watcher.put(FILE_INSTALL + key, context.getProperty(FILE_INSTALL + key));
-        }
-        watcher.values().removeIf(Objects::isNull);
-        configurations
-                .getFactoryConfiguration("org.apache.felix.fileinstall", "jars", "?")
-                .update(FrameworkUtil.asDictionary(watcher));
-    }
-
     @Modified
     void modified(Map<String, Object> properties) {
         settings.update(
@@ -173,26 +146,6 @@ public final class DeployerComponent implements ArtifactInstaller, ReadyCheck, M
 
     private boolean isApiEnabled() {
         return settings.get().isApiEnabled();
-    }
-
-    @Override
-    public boolean canHandle(File file) {
-        return file.getName().endsWith(".jar") || file.getName().equals(FeatureSelection.FILE_NAME);
-    }
-
-    @Override
-    public void install(File file) throws IOException {
-        deployer.fileChanged(file.getName());
-    }
-
-    @Override
-    public void update(File file) throws IOException {
-        install(file);
-    }
-
-    @Override
-    public void uninstall(File file) throws IOException {
-        install(file);
     }
 
     @Override

@@ -97,12 +97,16 @@ final class EmbeddedFramework {
                 // Activation can be slow on a busy machine; dependent components must not time out
                 // waiting for it.
                 entry("ds.lock.timeout.milliseconds", "300000"),
-                entry("felix.fileinstall.dir", layout.etc() + "," + layout.deploy()),
-                entry("felix.fileinstall.filter", ".*\\.(cfg|config)|features\\.properties"),
-                entry("felix.fileinstall.poll", Long.toString(settings.watchInterval().toMillis())),
+                entry(
+                        "patchbay.watch.interval",
+                        Long.toString(settings.watchInterval().toMillis())),
+                // FileInstall loads the configuration once. The deployer applies later changes.
                 entry("felix.fileinstall.noInitialDelay", "true"),
-                // Only polling notices that a symbolic link has a new target.
+                entry("felix.fileinstall.poll", Long.toString(Long.MAX_VALUE)),
                 entry("felix.fileinstall.disableNio2", "true"),
+                entry("felix.fileinstall.dir", layout.etc() + "," + layout.deploy()),
+                entry("felix.fileinstall.filter", ".*\\.(cfg|config)"),
+                entry("felix.fileinstall.subdir.mode", "skip"),
                 entry("felix.fileinstall.enableConfigSave", "false"),
                 entry("felix.fileinstall.tmpdir", layout.data().resolve("tmp").toString()),
                 entry("felix.fileinstall.log.default", "jul"),

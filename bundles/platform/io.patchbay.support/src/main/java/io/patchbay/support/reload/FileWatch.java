@@ -1,9 +1,6 @@
 package io.patchbay.support.reload;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
 /**
@@ -12,10 +9,8 @@ import java.util.List;
  * thread-safe.
  */
 public final class FileWatch {
-    private static final String ABSENT = "absent";
-
     private final List<Path> files;
-    private List<String> lastStates = List.of();
+    private List<FileState> lastStates = List.of();
 
     /**
      * @param files the files to watch, which need not exist
@@ -33,22 +28,9 @@ public final class FileWatch {
      * true}. Blocks only to read file attributes.
      */
     public boolean hasChanged() {
-        List<String> states = files.stream().map(FileWatch::state).toList();
+        List<FileState> states = files.stream().map(FileState::of).toList();
         boolean changed = !states.equals(lastStates);
         lastStates = states;
         return changed;
-    }
-
-    private static String state(Path file) {
-        try {
-            var attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return String.join(
-                    " ",
-                    attributes.lastModifiedTime().toString(),
-                    String.valueOf(attributes.size()),
-                    String.valueOf(attributes.fileKey()));
-        } catch (IOException e) {
-            return ABSENT;
-        }
     }
 }
