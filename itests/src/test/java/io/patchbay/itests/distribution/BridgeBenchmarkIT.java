@@ -57,7 +57,7 @@ class BridgeBenchmarkIT {
         broker = KafkaBroker.start(folder, identity.certificate(), identity.key());
         kafka = new KafkaTopics(broker);
         router =
-                RouterProcess.in(folder, "-Xmx256m")
+                RouterProcess.in(folder, "-Xmx256m", "-XX:TieredStopAtLevel=4")
                         .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
         router.deploy("io.patchbay.bridge.kafka");
         admin = AdminClient.of(router.start());
