@@ -339,7 +339,7 @@ final class Testaments {
             long bytes = REPLICA_BYTES + RouterSession.sizeOf(identity) + testaments.heapBytes();
             // An ended session sends a part of the replica that was just released, and must not
             // lose it because the realm has filled up since.
-            if (hasEnded && wasAdmitted
+            if ((hasEnded && wasAdmitted)
                     ? replicaMemory.reserve(bytes)
                     : replicaMemory.tryReserve(bytes, Use.STATE)) {
                 var replica = new Replica(testaments, bytes);
