@@ -22,8 +22,8 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.journal</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId></dependency>
+    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.net</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.net</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testsupport</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.serializer.json</artifactId><scope>test</scope></dependency>

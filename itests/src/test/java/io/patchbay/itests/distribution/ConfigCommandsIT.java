@@ -7,7 +7,10 @@ import io.patchbay.testsupport.TestCertificate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -69,6 +72,72 @@ class ConfigCommandsIT {
 
         assertThat(files.keySet())
                 .allSatisfy(name -> assertThat(report).containsPattern("(?m)^error .*" + name));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    /ulr; `connector`: `http`, `url`: `http://a`, `ulr`: 1;
+                    /tls_ca_file; `connector`: `http`, `url`: `https://a`, `tls_ca_file`: `etc/features.properties`;
+                    /from; `connector`: `http`, `url`: `http://a`; `from`: {}, `action`: {`realm`: `a`}
+                    /action/value; `connector`: `http`, `url`: `http://a`; `match`: {`realm`: `a`, `topic`: `a`}, `action`: {`value`: `{{event |> hed}}`}
+                    /properties/linger.ms; `connector`: `kafka`, `endpoints`: [`a:1`], `properties`: {`linger.ms`: `soon`};
+                    /action/topic; `connector`: `kafka`, `endpoints`: [`a:1`]; `match`: {`realm`: `a`, `topic`: `a`}, `action`: {`topic`: `a/b`}
+                    /action/options/qos; `connector`: `mqtt`, `endpoint`: `a:1`; `match`: {`realm`: `a`, `topic`: `a`}, `action`: {`options`: {`qos`: 3}}
+                    /from/encoding/schema_file; `connector`: `mqtt`, `endpoint`: `a:1`; `from`: {`topics`: [`a`], `encoding`: {`type`: `avro`, `schema_file`: `etc/features.properties`}}, `action`: {`realm`: `a`}
+                    """)
+    void rejectsWhatConnectorsAndConvertersReject(String pointer, String link, String mapping)
+            throws Exception {
+        writeBridges(
+                "{`links`: [{`name`: `erp`, %s}], `mappings`: [%s]}"
+                        .formatted(
+                                link, mapping == null ? "" : "{`link`: `erp`, " + mapping + "}"));
+
+        assertThat(cli.expect(1, "config check").out())
+                .containsPattern("(?m)^error .*bridges.json: .*" + pointer);
+    }
+
+    @Test
+    void acceptsValidBridgesWithUnavailableSecretWithoutWritingFiles() throws Exception {
+        Files.copy(TestCertificate.create(folder, "ca").certificate(), instance.etc("ca.pem"));
+        Files.writeString(instance.etc("order.avsc"), "\"string\"");
+        Files.writeString(
+                instance.etc("order.proto"),
+                """
+                syntax = "proto3";
+                import "google/protobuf/timestamp.proto";
+                message Order { google.protobuf.Timestamp time = 1; }
+                """);
+        writeBridges(
+                """
+                {`links`: [{`name`: `http`, `url`: `$[secret:absent]`, `tls_ca_file`: `etc/ca.pem`},
+                           {`name`: `mqtt`, `endpoint`: `a:1`},
+                           {`name`: `kafka`, `endpoints`: [`a:1`], `properties`: {`linger.ms`: 1,
+                            `partitioner.class`: `org.apache.kafka.clients.producer.RoundRobinPartitioner`}}],
+                 `mappings`: [{`link`: `kafka`, `match`: {`realm`: `a`, `topic`: `a`},
+                               `action`: {`options`: {`encoding`: {`type`: `avro`, `schema_file`: `etc/order.avsc`}}}},
+                              {`link`: `mqtt`, `action`: {`realm`: `a`},
+                               `from`: {`topics`: [`a`], `encoding`: {`type`: `protobuf`, `schema_file`: `etc/order.proto`, `message`: `Order`}}}]}
+                """);
+
+        assertThat(cli.run("config check").lines()).singleElement().asString().endsWith("is valid");
+        assertThat(instance.base().resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void onlyWarnsAboutMissingConnector() throws Exception {
+        writeBridges("{`links`: [{`name`: `erp`, `connector`: `acme`}]}");
+
+        assertThat(cli.run("config check")).startsWith("warning").contains("acme");
+    }
+
+    private void writeBridges(String json) throws IOException {
+        Files.writeString(
+                instance.etc("features.properties"),
+                "kafka = true\nmqtt = true\navro = true\nprotobuf = true");
+        Files.writeString(instance.etc("bridges.json"), json.replace('`', '"'));
     }
 
     @Test

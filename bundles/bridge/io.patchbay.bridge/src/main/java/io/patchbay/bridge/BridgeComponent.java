@@ -11,7 +11,6 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.bridge.config.BridgeSettings;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.config.LinkSecretResolver;
 import io.patchbay.bridge.failover.QueueReplicator;
@@ -144,13 +143,15 @@ public final class BridgeComponent
                                 replicator),
                         new ConverterRegistry(base, secretResolver, this::connectorTimeout));
         this.bridges = new LinkAndMappingManager(context, secretResolver, this::connectorTimeout);
-        var validator =
-                new SpecValidator(bridges, secretResolver, spec -> MappingDryRun.of(spec, bridges));
-        this.configuration = new BridgeConfiguration(liveSettings, base, specs, validator);
+        var validator = new SpecValidator(bridges, secretResolver);
+        this.configuration =
+                new BridgeConfiguration(
+                        liveSettings, base, specs, validator, new SpecRedactor(bridges));
         this.controller =
                 new BridgeController(configuration, specs, bridges, new StartupChecks(bundle));
         this.procedures =
-                new BridgeProcedures(controller, specs, validator, Thread::startVirtualThread);
+                new BridgeProcedures(
+                        controller, specs, bridges, validator, Thread::startVirtualThread);
         try {
             controller.start(this::monitor);
         } catch (RuntimeException | LinkageError e) {

@@ -1,7 +1,6 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.bridge.config.BridgeSettings;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.spec.BridgeSpecFile;
 import io.patchbay.bridge.spec.LinkSpec;
@@ -55,9 +54,10 @@ final class BridgeConfiguration implements AutoCloseable {
             LiveSettings<BridgeSettings> liveSettings,
             Path base,
             BridgeSpecRepository specs,
-            SpecValidator validator) {
+            SpecValidator validator,
+            SpecRedactor redactor) {
         this.liveSettings = liveSettings;
-        this.redactor = new SpecRedactor(validator.bridges());
+        this.redactor = redactor;
         this.base = base;
         this.specs = specs;
         this.validator = validator;

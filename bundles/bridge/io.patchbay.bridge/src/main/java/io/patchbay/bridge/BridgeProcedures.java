@@ -129,11 +129,12 @@ final class BridgeProcedures {
     BridgeProcedures(
             BridgeController control,
             BridgeSpecRepository specs,
+            LinkAndMappingManager bridges,
             SpecValidator validator,
             Executor worker) {
         this.specs = specs;
         this.validator = validator;
-        this.bridges = validator.bridges();
+        this.bridges = bridges;
         this.control = control;
         this.links = specs.linkRepository();
         this.mappings = specs.mappingRepository();
@@ -488,7 +489,7 @@ final class BridgeProcedures {
                         ? JsonValues.toMap(given)
                         : call.dictArg("sample");
         try {
-            return result(validator.dryRun().apply(spec).preview(sample));
+            return result(MappingDryRun.of(spec, bridges).preview(sample));
         } catch (ConfigException
                 | ConnectorException
                 | InvalidExpressionException

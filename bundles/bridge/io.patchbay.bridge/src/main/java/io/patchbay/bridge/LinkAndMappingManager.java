@@ -4,11 +4,14 @@ import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.SettingTypes;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.bridge.convert.ConversionContext;
+import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.inbound.InboundMapping;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.ConnectorExecutor;
+import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.outbound.MappingSubscription;
@@ -68,7 +71,7 @@ import java.util.stream.Stream;
  * <p>Inbound mappings (sources) may feed outbound mappings (sinks). Sources therefore stop and
  * settle before sinks stop, and sinks start before sources.
  */
-final class LinkAndMappingManager implements AutoCloseable {
+final class LinkAndMappingManager implements ValidationContext, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkAndMappingManager.class);
 
     private static final long UNBIND_TIMEOUT_NANOS = 5_000_000_000L;
@@ -742,16 +745,6 @@ final class LinkAndMappingManager implements AutoCloseable {
         return context;
     }
 
-    /**
-     * Returns the template context of a link. It includes the connector's variables only while the
-     * link is open.
-     */
-    TemplateContext templateContext(String link) {
-        ConnectionSupervisor supervisor = links.get(link);
-        return TemplateContext.of(
-                supervisor == null ? null : supervisor.connection(), context.broker());
-    }
-
     /** Returns the secret settings of a connector, or empty if it is not installed. */
     Optional<Set<String>> secretSettings(String connector) {
         return Optional.ofNullable(connectors.get(connector)).map(secretSettings::get);
@@ -775,8 +768,29 @@ final class LinkAndMappingManager implements AutoCloseable {
         return types;
     }
 
-    /** Runs a validation, unless the connector is absent, hangs or fails unexpectedly. */
-    void validate(String name, SecretFilter secrets, Consumer<BridgeConnector> validation) {
+    @Override
+    public ConversionContext conversionContext(String link) {
+        ConnectionSupervisor supervisor = links.get(link);
+        return new ConversionContext(
+                TemplateContext.of(
+                        supervisor == null ? null : supervisor.connection(), context.broker()),
+                new LoopDetector(context.origin(), link),
+                context.formats(),
+                new MappingStats());
+    }
+
+    @Override
+    public String sinkName(String mapping) {
+        return context.sinkName(mapping);
+    }
+
+    @Override
+    public ConverterRegistry converters() {
+        return context.converters();
+    }
+
+    @Override
+    public void validate(String name, SecretFilter secrets, Consumer<BridgeConnector> validation) {
         BridgeConnector connector = connectors.get(name);
         ConnectorExecutor executor = connector == null ? null : validators.get(connector);
         if (connector != null && executor != null) {
@@ -793,8 +807,8 @@ final class LinkAndMappingManager implements AutoCloseable {
         }
     }
 
-    /** Returns whether the link is open with exactly this specification. */
-    boolean isOpen(LinkSpec link) {
+    @Override
+    public boolean isOpen(LinkSpec link) {
         ConnectionSupervisor supervisor = links.get(link.name());
         return supervisor != null && supervisor.isOpen() && link.equals(supervisor.spec());
     }
@@ -833,8 +847,8 @@ final class LinkAndMappingManager implements AutoCloseable {
                 it -> SpecValidator.validateSettings(it, settings));
     }
 
-    /** Returns the filter for the errors of a link. */
-    SecretFilter secretFilter(LinkSpec link, Map<String, Object> resolved) {
+    @Override
+    public SecretFilter secretFilter(LinkSpec link, Map<String, Object> resolved) {
         Set<String> declared = secretSettings(link.connector()).orElse(resolved.keySet());
         return new SecretFilter(link.settings(), resolved, declared);
     }

@@ -7,17 +7,14 @@ import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.ConverterLookup;
 import io.patchbay.bridge.convert.InboundConverter;
-import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.convert.PayloadEncoding;
 import io.patchbay.bridge.convert.RecordFields;
-import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConverterRegistry;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
 import io.patchbay.bridge.support.ConversionMemory;
-import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.json.JsonValues;
 import io.patchbay.wamp.Dict;
@@ -196,15 +193,9 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
         }
     }
 
-    /** Prepares a dry run with the links and converters of this node. */
-    static MappingDryRun of(MappingSpec spec, LinkAndMappingManager bridges) {
-        BridgeContext context = bridges.context();
-        var conversion =
-                new ConversionContext(
-                        bridges.templateContext(spec.link()),
-                        new LoopDetector(context.origin(), spec.link()),
-                        context.formats(),
-                        new MappingStats());
-        return new MappingDryRun(spec, conversion, context.converters());
+    /** Prepares a dry run with the links and converters of a context. */
+    static MappingDryRun of(MappingSpec spec, ValidationContext context) {
+        return new MappingDryRun(
+                spec, context.conversionContext(spec.link()), context.converters());
     }
 }

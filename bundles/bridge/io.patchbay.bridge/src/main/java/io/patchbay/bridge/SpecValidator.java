@@ -30,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -39,10 +38,7 @@ import java.util.stream.Collectors;
  * applied. Skips the checks that need a plug-in or secret that is unavailable. Errors are thrown as
  * {@link ConfigException}.
  */
-record SpecValidator(
-        LinkAndMappingManager bridges,
-        LinkSecretResolver secretResolver,
-        Function<MappingSpec, MappingDryRun> dryRun) {
+record SpecValidator(ValidationContext context, LinkSecretResolver secretResolver) {
     void validateLink(LinkSpec link) {
         Map<String, Object> resolved = secretResolver.resolveAvailable(link.settings());
         ConfigReader settings = ConfigReader.of("link " + link.name(), resolved);
@@ -61,7 +57,7 @@ record SpecValidator(
                         found.addAll(
                                 SettingsBinder.findErrors(
                                         connector.settingTypes().link(), settings)));
-        SecretFilter secrets = bridges.secretFilter(link, resolved);
+        SecretFilter secrets = context.secretFilter(link, resolved);
         List<ConfigException> errors =
                 found.stream()
                         .filter(error -> !hasUnresolvedReference(resolved, error.path(), false))
@@ -114,7 +110,7 @@ record SpecValidator(
 
     void validateMapping(MappingSpec mapping, @Nullable LinkSpec link) {
         try {
-            validateTemplates(mapping, link != null && bridges.isOpen(link));
+            validateTemplates(mapping, link != null && context.isOpen(link));
         } catch (InvalidExpressionException e) {
             throw new ConfigException("mapping " + mapping.name() + ": " + e.getMessage());
         }
@@ -135,7 +131,7 @@ record SpecValidator(
     private void validateTemplates(MappingSpec mapping, boolean isLinkOpen)
             throws InvalidExpressionException {
         try {
-            dryRun.apply(mapping).validate();
+            MappingDryRun.of(mapping, context).validate();
         } catch (InvalidExpressionException e) {
             if (isLinkOpen) {
                 throw e;
@@ -256,7 +252,7 @@ record SpecValidator(
                 ConcurrentHashMap.newKeySet(); // an abandoned connector call may still add
         try {
             if (mapping.from() == null) {
-                String name = bridges.context().sinkName(mapping.name());
+                String name = context.sinkName(mapping.name());
                 ConfigReader options = evaluateConstantOptions(mapping);
                 check(
                         link,
@@ -285,7 +281,8 @@ record SpecValidator(
     private ConfigReader evaluateConstantOptions(MappingSpec mapping) {
         var compiler =
                 new ExpressionCompiler(
-                        bridges.templateContext(mapping.link()).variables(), Set.of("event"));
+                        context.conversionContext(mapping.link()).templates().variables(),
+                        Set.of("event"));
         var options =
                 new LinkedHashMap<String, @Nullable Object>(
                         JsonValues.toMap(mapping.action().get("options")));
@@ -304,8 +301,7 @@ record SpecValidator(
     private void validateConverter(EncodingSpec encoding) {
         Map<String, Object> resolved = secretResolver.resolveAvailable(encoding.settings());
         ignoreMissingSecrets(
-                resolved,
-                () -> bridges.context().converters().validate(encoding, settings -> resolved));
+                resolved, () -> context.converters().validate(encoding, settings -> resolved));
     }
 
     private void check(
@@ -320,6 +316,6 @@ record SpecValidator(
 
     private void check(LinkSpec link, Consumer<BridgeConnector> validation) {
         Map<String, Object> resolved = secretResolver.resolveAvailable(link.settings());
-        bridges.validate(link.connector(), bridges.secretFilter(link, resolved), validation);
+        context.validate(link.connector(), context.secretFilter(link, resolved), validation);
     }
 }

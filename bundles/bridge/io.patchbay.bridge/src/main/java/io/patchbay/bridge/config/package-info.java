@@ -1,4 +1,4 @@
-/** Bridge settings, secret resolution, and storage of link and mapping specifications. */
+/** Secret resolution, and storage of link and mapping specifications. */
 @NullMarked
 package io.patchbay.bridge.config;
 

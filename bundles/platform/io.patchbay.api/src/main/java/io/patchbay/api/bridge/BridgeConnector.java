@@ -28,6 +28,10 @@ import java.util.Set;
  * settings that the built-in connectors have. If a secret in the settings of a link changes, the
  * bridge validates them and opens the link again.
  *
+ * <p>If the constructor takes no service other than {@code Outbound}, {@code patchbay config check}
+ * constructs the connector outside the OSGi framework and validates with it, without activating it.
+ * The constructor must therefore have no side effects.
+ *
  * <h2>Lifecycle</h2>
  *
  * <ol>

@@ -15,6 +15,9 @@ import java.util.Set;
  *
  * <p>A mapping selects it with {@code "encoding": {"type": "acme", ...}}, where the other keys are
  * the converter's settings. {@code key_encoding} does the same for record keys.
+ *
+ * <p>{@code patchbay config check} constructs the factory as it does a {@link BridgeConnector}, so
+ * the constructor must have no side effects.
  */
 @ConsumerType
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package io.patchbay.bridge.config;
+package io.patchbay.bridge;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.Description;
@@ -11,6 +11,7 @@ import io.patchbay.support.reload.FileReloader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The settings of the bridge. */
@@ -53,7 +54,13 @@ public record BridgeSettings(
     @Override
     public List<String> check(Path base) {
         requireFile(base);
-        FileReloader.validate(file, path -> BridgeSpecFile.read(Files.readAllBytes(path)));
-        return List.of();
+        var warnings = new ArrayList<String>();
+        FileReloader.validate(
+                file,
+                path -> {
+                    BridgeSpecFile specs = BridgeSpecFile.read(Files.readAllBytes(path));
+                    warnings.addAll(OfflineValidation.validate(specs, base, connectorTimeout));
+                });
+        return warnings;
     }
 }
