@@ -80,7 +80,7 @@ function routeFields({ match, action }) {
       { name: 'match/realm', label: 'Realm', isRequired: true },
       { name: 'match/topic', label: 'WAMP topic', isHalfWidth: true },
       { name: 'match/options/match', label: 'Match', type: 'select', options: ['', ...MATCH_POLICIES],
-        placeholder: 'Default (exact)', isHalfWidth: true },
+        placeholder: 'Implied by the topic', isHalfWidth: true },
       { name: 'action/topic', label: 'Broker topic or URL path', help: 'By default, the topic of the event.' },
       { ...OUTBOUND_VALUE, name: 'action/value' },
     ];

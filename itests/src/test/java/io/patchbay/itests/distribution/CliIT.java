@@ -222,7 +222,7 @@ class CliIT {
         cli.run("history unsubscribe " + listed.split("\t")[0] + " -r jobs");
         assertThat(ann.expect(1, next).err()).contains("wamp.error.history_gap");
 
-        cli.run("history purge job. -m prefix -r jobs");
+        cli.run("history purge job. -r jobs");
         assertThat(cli.run("history list -r jobs")).startsWith("job.\tprefix\t0\t");
         cli.run("publish job.d 1 -r jobs");
         cli.run("realm update jobs --set 'history=[]'");

@@ -13,6 +13,7 @@ import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
 import io.patchbay.json.JsonValues;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -158,8 +159,13 @@ record SpecValidator(ValidationContext context, LinkSecretResolver secretResolve
         }
         ConfigReader section = mapping.reader("", mapping.json()).get("match");
         requireUri(section.get("realm"));
-        if (!match.topic().isEmpty() && !Uri.of(match.topic()).isValidPattern(UriRule.LOOSE)) {
-            throw section.invalid("topic", "a valid URI or URI pattern");
+        Optional<String> expected = UriPatterns.findMistake(Uri.of(match.topic()), match.policy());
+        if (expected.isPresent()) {
+            throw section.invalid("topic", expected.get());
+        }
+        // A forgotten topic must not send all events of the realm to the broker.
+        if (match.topic().isEmpty() && !section.getSection("options").has("match")) {
+            throw section.invalid("topic", "a topic, or match prefix for all topics");
         }
     }
 

@@ -147,8 +147,13 @@ class BridgeComponentTest {
                     """
                     /match/realm; `match`: {`realm`: `a b`}, `action`: {}
                     /match/topic; `match`: {`realm`: `a`, `topic`: `a b`}, `action`: {}
-                    /action/topic; `match`: {`realm`: `a`}, `action`: {`topic`: `a#`}
-                    /action/options/ttl; `match`: {`realm`: `a`}, `action`: {`options`: {`ttl`: 1}}
+                    /action/topic; `match`: {`realm`: `a`, `topic`: `a`}, `action`: {`topic`: `a#`}
+                    /action/options/ttl; `match`: {`realm`: `a`, `topic`: `a`}, `action`: {`options`: {`ttl`: 1}}
+                    /match/topic; `match`: {`realm`: `a`}, `action`: {}
+                    /match/topic; `match`: {`realm`: `a`, `options`: {`match`: `exact`}}, `action`: {}
+                    /match/topic; `match`: {`realm`: `a`, `topic`: `a.`, `options`: {`match`: `exact`}}, `action`: {}
+                    /match/topic; `match`: {`realm`: `a`, `topic`: `a..b`, `options`: {`match`: `prefix`}}, `action`: {}
+                    /match/topic; `match`: {`realm`: `a`, `topic`: `a.*`}, `action`: {}
                     /action/realm; `from`: {}, `action`: {`realm`: `a b`}
                     /action/topic; `from`: {}, `action`: {`realm`: `a`, `topic`: `a..b`}
                     /action/procedure; `from`: {}, `action`: {`type`: `wamp_call`, `realm`: `a`, `procedure`: `a b`}
@@ -273,7 +278,7 @@ class BridgeComponentTest {
                 """
                 {`links`: [{`name`: `shop`, `connector`: `erp`, `pin`: `hunter1`,
                    `url`: `$[env:URL]`}],
-                 `mappings`: [{`name`: `m`, `link`: `shop`, `match`: {`realm`: `a`},
+                 `mappings`: [{`name`: `m`, `link`: `shop`, `match`: {`realm`: `a`, `topic`: `a`},
                    `action`: {`headers`: {`Authorization`: `hunter2`}}}]}
                 """);
         var store = new MemoryStore();
@@ -304,7 +309,7 @@ class BridgeComponentTest {
     @Test
     void startsAfterTheManagementApiHasReplacedWhatADeclarationNeeds() throws IOException {
         writeFile(
-                "{`mappings`: [{`name`: `m`, `link`: `erp`, `match`: {`realm`: `a`},"
+                "{`mappings`: [{`name`: `m`, `link`: `erp`, `match`: {`realm`: `a`, `topic`: `a`},"
                         + " `action`: {`options`: {`ttl`: `{{event.topic}}`}}}]}");
         var store = new MemoryStore();
         BridgeComponent first = start(store, Map.of());

@@ -72,7 +72,7 @@ class RelayConfigParserTest {
                 .containsExactly(
                         new RelayRoute.Procedure(
                                 Uri.of("com.example."),
-                                MatchPolicy.PREFIX,
+                                Optional.of(MatchPolicy.PREFIX),
                                 RelayRoute.Direction.BOTH,
                                 RelayRoute.Mode.DYNAMIC));
     }

@@ -45,7 +45,7 @@ record TraceFilter(String authid, long session, Uri uri, MatchPolicy match) {
                                 Dict.of(
                                         MATCH,
                                         data.getChoice(MATCH, "exact", "prefix", "wildcard")))
-                        : UriPatterns.inferMatchPolicy(uri);
+                        : MatchPolicy.infer(uri);
         Optional<String> expected = UriPatterns.findMistake(uri, match);
         if (expected.isPresent()) {
             throw data.invalid(URI, expected.get());

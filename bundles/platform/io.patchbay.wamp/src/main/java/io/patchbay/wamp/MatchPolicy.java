@@ -31,6 +31,19 @@ public enum MatchPolicy {
         };
     }
 
+    /**
+     * Returns the policy of a configured URI that has none: {@link #PREFIX} if it is empty or ends
+     * with a dot, {@link #WILDCARD} if it has another empty component, and otherwise {@link
+     * #EXACT}. WAMP messages do not use this rule; see {@link #of}.
+     */
+    public static MatchPolicy infer(Uri uri) {
+        String text = uri.toString();
+        if (text.isEmpty() || text.endsWith(".")) {
+            return PREFIX;
+        }
+        return text.contains("..") || text.startsWith(".") ? WILDCARD : EXACT;
+    }
+
     /** Returns whether the pattern matches a concrete URI under this policy. */
     public boolean matches(Uri pattern, Uri uri) {
         return switch (this) {

@@ -179,8 +179,12 @@ final class DocumentReader {
         item.get("kind").asString();
         Kind kind = Kind.valueOf(constant(item.getChoice("kind", "procedure", "topic", "error")));
         MatchPolicy match =
-                MatchPolicy.valueOf(
-                        constant(item.getChoice("match_policy", "exact", "prefix", "wildcard")));
+                item.has("match_policy")
+                        ? MatchPolicy.valueOf(
+                                constant(
+                                        item.getChoice(
+                                                "match_policy", "exact", "prefix", "wildcard")))
+                        : MatchPolicy.infer(Uri.of(item.get("uri").asString()));
         Uri uri = uri(item.get("uri"), match);
         return new Contract(
                 kind,

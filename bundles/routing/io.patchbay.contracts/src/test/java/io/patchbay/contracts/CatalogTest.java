@@ -59,6 +59,13 @@ class CatalogTest {
     }
 
     @Test
+    void infersOmittedMatchPolicyFromUri() {
+        node.load(document("api", "off", "{'kind': 'topic', 'uri': 'orders.'}"));
+
+        assertThat(topic("orders.paid").uri()).isEqualTo(Uri.of("orders."));
+    }
+
+    @Test
     void loadsReplacesAndDeletesDocumentOfBondyThatSpansRealms() {
         Map<String, Object> bondy =
                 json(

@@ -15,6 +15,7 @@ import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.eventlog.SubscriptionListing.SubscriptionStatus;
 import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -161,7 +162,8 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
 
     private CompletionStage<Void> purge(ManagementCall call) {
         Uri realm = Uri.of(RealmDirectory.resolveAlias(call.stringArg("realm")));
-        return logs.purge(realm, call.stringKwarg("match", "exact"), Uri.of(call.stringArg("uri")))
+        Uri uri = Uri.of(call.stringArg("uri"));
+        return logs.purge(realm, call.stringKwarg("match", MatchPolicy.infer(uri).wireName()), uri)
                 .thenAccept(
                         exists -> {
                             if (!exists) {

@@ -19,7 +19,6 @@ import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.spi.realm.AuthorizerPlugins;
 import io.patchbay.spi.realm.JoinDecision;
-import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
@@ -193,7 +192,7 @@ record AuthorizeProcedure(
 
     private static MatchPolicy match(Dict context, Uri resource) {
         if (!context.has(MATCH)) {
-            return UriPatterns.inferMatchPolicy(resource);
+            return MatchPolicy.infer(resource);
         }
         Object value = context.get(MATCH);
         for (MatchPolicy policy : MatchPolicy.values()) {

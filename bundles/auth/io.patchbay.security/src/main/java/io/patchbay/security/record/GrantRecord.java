@@ -244,7 +244,7 @@ public record GrantRecord(
 
     /** Parses the match policy. The pattern for all URIs is valid only as a prefix. */
     static MatchPolicy match(ConfigReader reader, Uri uri) {
-        MatchPolicy match = EnumNames.read(reader, UriPatterns.inferMatchPolicy(uri));
+        MatchPolicy match = EnumNames.read(reader, MatchPolicy.infer(uri));
         if (uri.toString().isEmpty() && match != MatchPolicy.PREFIX) {
             throw reader.invalid(
                     "\"prefix\" or no value (a uri of \"\", \"*\" or \"any\" matches every URI)");

@@ -7,6 +7,7 @@ import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmRules;
 import io.patchbay.spi.realm.RetentionLimits;
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -65,12 +67,11 @@ final class RealmRulesCodec {
     }
 
     private static HistoryRule historyRule(ConfigReader rule) {
-        MatchPolicy match = EnumNames.read(rule.get("match"), MatchPolicy.EXACT);
         Uri uri = Uri.of(rule.get("uri").asString());
-        if (match == MatchPolicy.EXACT
-                ? !uri.isValid(UriRule.LOOSE)
-                : !uri.isValidPattern(UriRule.LOOSE)) {
-            throw rule.get("uri").invalid("a topic URI or pattern that is valid for 'match'");
+        MatchPolicy match = EnumNames.read(rule.get("match"), MatchPolicy.infer(uri));
+        Optional<String> expected = UriPatterns.findMistake(uri, match);
+        if (expected.isPresent()) {
+            throw rule.invalid("uri", expected.get());
         }
         return new HistoryRule(
                 match,

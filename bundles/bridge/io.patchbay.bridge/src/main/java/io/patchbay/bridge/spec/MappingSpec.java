@@ -13,6 +13,7 @@ import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.support.spec.WhenAbsent;
 import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
@@ -101,12 +102,12 @@ public record MappingSpec(
 
     record MatchSection(String realm, @WhenAbsent("") String topic, MatchOptions options) {
         Match toMatch() {
-            return new Match(realm, topic, options.match);
+            return new Match(realm, topic, options.match.orElse(MatchPolicy.infer(Uri.of(topic))));
         }
     }
 
     @IgnoredKeys({"get_retained", "nkey"})
-    record MatchOptions(@WhenAbsent("exact") MatchPolicy match) {}
+    record MatchOptions(Optional<MatchPolicy> match) {}
 
     /**
      * The queue settings of an outbound mapping.

@@ -61,14 +61,14 @@ final class RouteMirror {
         Predicate<Uri> isRetained = topic -> false;
         for (RelayRoute route : routes) {
             if (route instanceof RelayRoute.Topic topics && topics.retain()) {
-                isRetained = isRetained.or(topic -> route.match().matches(route.uri(), topic));
+                isRetained = isRetained.or(topic -> route.policy().matches(route.uri(), topic));
             }
         }
         return isRetained;
     }
 
     private static Key keyOf(RelayRoute route) {
-        return new Key(route.uri(), route.match());
+        return new Key(route.uri(), route.policy());
     }
 
     /** Keeps two mirrors from both holding a registration, which would create a call loop. */

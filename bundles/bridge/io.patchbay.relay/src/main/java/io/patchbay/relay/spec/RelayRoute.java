@@ -2,10 +2,12 @@ package io.patchbay.relay.spec;
 
 import static io.patchbay.support.spec.RecordBinder.require;
 
+import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.support.spec.WhenAbsent;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.UriRule;
+
+import java.util.Optional;
 
 /** A pattern of procedures or topics that a relay forwards. */
 public sealed interface RelayRoute {
@@ -28,12 +30,12 @@ public sealed interface RelayRoute {
     /** A route for calls. */
     record Procedure(
             Uri uri,
-            @WhenAbsent("exact") MatchPolicy match,
+            Optional<MatchPolicy> match,
             @WhenAbsent("out") Direction direction,
             @WhenAbsent("dynamic") Mode registration)
             implements RelayRoute {
         public Procedure {
-            requirePattern(uri);
+            requirePattern(uri, match.orElse(MatchPolicy.infer(uri)));
         }
     }
 
@@ -44,19 +46,24 @@ public sealed interface RelayRoute {
      */
     record Topic(
             Uri uri,
-            @WhenAbsent("exact") MatchPolicy match,
+            Optional<MatchPolicy> match,
             @WhenAbsent("out") Direction direction,
             @WhenAbsent("static") Mode subscription,
             @WhenAbsent("false") boolean retain)
             implements RelayRoute {
         public Topic {
-            requirePattern(uri);
+            requirePattern(uri, match.orElse(MatchPolicy.infer(uri)));
         }
     }
 
     Uri uri();
 
-    MatchPolicy match();
+    Optional<MatchPolicy> match();
+
+    /** Returns the configured match policy, or else the one that the URI implies. */
+    default MatchPolicy policy() {
+        return match().orElseGet(() -> MatchPolicy.infer(uri()));
+    }
 
     Direction direction();
 
@@ -70,24 +77,24 @@ public sealed interface RelayRoute {
 
     /** Returns whether this route matches every URI that the given pattern matches. */
     default boolean covers(Uri pattern, MatchPolicy policy) {
-        return switch (match()) {
+        return switch (policy()) {
             case EXACT -> policy == MatchPolicy.EXACT && pattern.equals(uri());
             case PREFIX -> pattern.startsWith(uri());
-            case WILDCARD -> policy != MatchPolicy.PREFIX && match().matches(uri(), pattern);
+            case WILDCARD -> policy != MatchPolicy.PREFIX && policy().matches(uri(), pattern);
         };
     }
 
     /** Returns whether there is a URI that both this route and the given pattern match. */
     default boolean overlaps(Uri pattern, MatchPolicy policy) {
         if (policy == MatchPolicy.EXACT) {
-            return match().matches(uri(), pattern);
+            return policy().matches(uri(), pattern);
         }
-        return switch (match()) {
+        return switch (policy()) {
             case EXACT -> policy.matches(pattern, uri());
             case PREFIX ->
                     policy == MatchPolicy.PREFIX
                             ? pattern.startsWith(uri()) || uri().startsWith(pattern)
-                            : overlapsWildcard(pattern, uri(), match());
+                            : overlapsWildcard(pattern, uri(), policy());
             case WILDCARD -> overlapsWildcard(uri(), pattern, policy);
         };
     }
@@ -109,8 +116,8 @@ public sealed interface RelayRoute {
         return true;
     }
 
-    private static void requirePattern(Uri uri) {
-        boolean isValid = uri.isValidPattern(UriRule.LOOSE) && !uri.isReserved();
-        require(isValid, "uri", "a valid, non-reserved URI or pattern");
+    private static void requirePattern(Uri uri, MatchPolicy match) {
+        require(!uri.isReserved(), "uri", "a non-reserved URI or pattern");
+        UriPatterns.findMistake(uri, match).ifPresent(expected -> require(false, "uri", expected));
     }
 }

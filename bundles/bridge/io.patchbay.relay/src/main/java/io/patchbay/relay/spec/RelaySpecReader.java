@@ -10,6 +10,8 @@ import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.support.spec.WhenAbsent;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,8 +45,6 @@ public final class RelaySpecReader {
 
     private static final Map<String, Object> TLS_DEFAULTS =
             Map.of("verify", "verify_peer", "versions", List.of("tlsv1.3"));
-    private static final Map<String, Object> ROUTE_DEFAULTS =
-            Map.of("match", "exact", "direction", "out");
 
     private static final List<String> SHARED_KEYS =
             List.of(
@@ -227,10 +227,15 @@ public final class RelaySpecReader {
             view.put(
                     kind,
                     realm.get(kind).optionalItems("a list of routes").stream()
-                            .map(route -> withFallback(route, ROUTE_DEFAULTS))
+                            .map(route -> withFallback(route, routeDefaults(route)))
                             .toList());
         }
         return view;
+    }
+
+    private static Map<String, Object> routeDefaults(ConfigReader route) {
+        MatchPolicy match = MatchPolicy.infer(Uri.of(route.getString("uri")));
+        return Map.of("match", match.wireName(), "direction", "out");
     }
 
     private static Map<String, Object> withFallback(

@@ -77,7 +77,7 @@ class RelaySpecReaderTest {
                 "\"tls\" | \"tls\", \"proxy\": \"a\" | /proxy is invalid",
                 "1.2, 1.3 | 1.0 | 'tls_opts/versions'",
                 "\"wildcard\" | \"regex\" | '/realms/0/topics/0/match'",
-                "com.acme..on | wamp.session. | expected a valid, non-reserved URI or pattern",
+                "com.acme..on | wamp.session. | expected a non-reserved URI or pattern",
                 "\"topics\" | \"topix\" | 'topix'",
                 "\"parallelism\" | \"paralelism\" | 'paralelism'",
                 "\"uri\": \"com.acme\" | \"uri\": \"com.acme\", \"authid\": \"joe\" | 'cryptosign'"
@@ -130,7 +130,10 @@ class RelaySpecReaderTest {
             String route, MatchPolicy match, String pattern, MatchPolicy policy, boolean covers) {
         var tested =
                 new RelayRoute.Procedure(
-                        Uri.of(route), match, RelayRoute.Direction.BOTH, RelayRoute.Mode.DYNAMIC);
+                        Uri.of(route),
+                        Optional.of(match),
+                        RelayRoute.Direction.BOTH,
+                        RelayRoute.Mode.DYNAMIC);
 
         assertThat(tested.covers(Uri.of(pattern), policy)).isEqualTo(covers);
     }

@@ -9,30 +9,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Compares URI patterns, infers their match policy, and detects those that would never match. */
+/** Compares URI patterns, and detects those that would never match. */
 public final class UriPatterns {
     /** The wildcards of NATS, MQTT and AMQP. In WAMP, they are ordinary or invalid characters. */
     private static final Set<String> FOREIGN_WILDCARDS = Set.of("+", ">", "#");
 
     private UriPatterns() {}
 
-    /** Returns the match policy of a URI or pattern that is given without one. */
-    public static MatchPolicy inferMatchPolicy(Uri uri) {
-        String text = uri.toString();
-        if (text.isEmpty() || text.endsWith(".")) {
-            return MatchPolicy.PREFIX;
-        }
-        return text.contains("..") || text.startsWith(".")
-                ? MatchPolicy.WILDCARD
-                : MatchPolicy.EXACT;
-    }
-
     /**
      * Returns what was expected instead, as a noun phrase with the correct form, or empty if the
      * pattern can match what its author meant.
      */
     public static Optional<String> findMistake(Uri uri, MatchPolicy match) {
-        return findForeignWildcard(uri).or(() -> findEmptyComponent(uri, match));
+        return findForeignWildcard(uri)
+                .or(() -> findEmptyComponent(uri, match))
+                .or(() -> findInvalidCharacter(uri));
+    }
+
+    private static Optional<String> findInvalidCharacter(Uri uri) {
+        return uri.isValidPattern(UriRule.LOOSE)
+                ? Optional.empty()
+                : Optional.of("a valid URI or URI pattern");
     }
 
     /** Like {@link #findMistake}, but only for the wildcards of other protocols. */

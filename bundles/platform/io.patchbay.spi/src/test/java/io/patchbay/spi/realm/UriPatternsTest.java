@@ -30,6 +30,6 @@ class UriPatternsTest {
     void acceptsPatternWithItsInferredPolicy(String text) {
         Uri uri = Uri.of(text);
 
-        assertThat(UriPatterns.findMistake(uri, UriPatterns.inferMatchPolicy(uri))).isEmpty();
+        assertThat(UriPatterns.findMistake(uri, MatchPolicy.infer(uri))).isEmpty();
     }
 }

@@ -5,7 +5,6 @@ import static io.patchbay.cli.admin.AdminRequest.get;
 import static io.patchbay.cli.admin.AdminRequest.group;
 
 import io.patchbay.cli.command.Command;
-import io.patchbay.cli.command.Option;
 
 /** The commands for the event history and its durable subscriptions. */
 public final class HistoryCommands {
@@ -35,13 +34,8 @@ public final class HistoryCommands {
                                 "purge",
                                 "/realms/{realm}/history/{uri}",
                                 "Delete the events of a history rule in the cluster.")
-                        .example("com.example. --match prefix --realm shop")
-                        .query(
-                                "match",
-                                Option.of(
-                                        "-m --match",
-                                        "POLICY",
-                                        "The match policy of the rule. Default: exact."))
+                        .example("com.example. --realm shop")
+                        .query("match", SecurityCommands.MATCH)
                         .confirm("Delete all recorded events of {uri}?")
                         .done("Purged the history of {uri}."),
                 get("subscriptions", SUBSCRIPTIONS, "List the durable subscriptions and their lag.")

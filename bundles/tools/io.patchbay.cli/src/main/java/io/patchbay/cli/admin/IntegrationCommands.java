@@ -153,12 +153,7 @@ public final class IntegrationCommands {
                                 .namedBy("name", "NAME", "Name of the mapping")
                                 .field("link", Option.of("--link", "LINK", "Name of the link."))
                                 .field("match.topic", TOPIC)
-                                .field(
-                                        "match.options.match",
-                                        Option.of(
-                                                "-m --match",
-                                                "POLICY",
-                                                "How --topic matches: exact, prefix or wildcard."))
+                                .field("match.options.match", SecurityCommands.MATCH)
                                 .field(
                                         "from.topics",
                                         Option.of(
