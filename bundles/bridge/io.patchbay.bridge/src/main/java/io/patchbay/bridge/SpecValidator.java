@@ -14,6 +14,7 @@ import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
 import io.patchbay.json.JsonValues;
 import io.patchbay.spi.realm.UriPatterns;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -147,21 +148,23 @@ record SpecValidator(ValidationContext context, LinkSecretResolver secretResolve
         }
     }
 
-    /** Rejects constant URIs that no realm accepts. */
+    /** Rejects a realm that cannot exist, and a topic pattern that no event can match. */
     private static void validateUris(MappingSpec mapping) {
         MappingSpec.Match match = mapping.match();
         if (match == null) {
-            ConfigReader action = mapping.reader("/action", mapping.action());
-            requireUri(action.get("realm"));
-            findConstant(action.get("topic")).ifPresent(SpecValidator::requireUri);
-            findConstant(action.get("procedure")).ifPresent(SpecValidator::requireUri);
+            requireRealm(mapping.reader("/action", mapping.action()).get("realm"));
             return;
         }
         ConfigReader section = mapping.reader("", mapping.json()).get("match");
-        requireUri(section.get("realm"));
+        requireRealm(section.get("realm"));
         Optional<String> expected = UriPatterns.findMistake(Uri.of(match.topic()), match.policy());
         if (expected.isPresent()) {
             throw section.invalid("topic", expected.get());
+        }
+        int limit = Uri.MAX_WILDCARD_COMPONENTS;
+        if (match.policy() == MatchPolicy.WILDCARD
+                && match.topic().split("\\.", -1).length > limit) {
+            throw section.invalid("topic", "a wildcard pattern of up to " + limit + " components");
         }
         // A forgotten topic must not send all events of the realm to the broker.
         if (match.topic().isEmpty() && !section.getSection("options").has("match")) {
@@ -169,9 +172,10 @@ record SpecValidator(ValidationContext context, LinkSecretResolver secretResolve
         }
     }
 
-    private static void requireUri(ConfigReader uri) {
-        if (uri.value() instanceof String text && !Uri.of(text).isValid(UriRule.LOOSE)) {
-            throw uri.invalid("a valid URI");
+    private static void requireRealm(ConfigReader realm) {
+        if (realm.value() instanceof String text
+                && (!Uri.of(text).isValid(UriRule.LOOSE) || text.contains("{{"))) {
+            throw realm.invalid("a valid URI without expressions");
         }
     }
 

@@ -154,6 +154,11 @@ class BridgeComponentTest {
                     /match/topic; `match`: {`realm`: `a`, `topic`: `a.`, `options`: {`match`: `exact`}}, `action`: {}
                     /match/topic; `match`: {`realm`: `a`, `topic`: `a..b`, `options`: {`match`: `prefix`}}, `action`: {}
                     /match/topic; `match`: {`realm`: `a`, `topic`: `a.*`}, `action`: {}
+                    /match/topic; `match`: {`realm`: `a`, `topic`: `a.........................................................b`, `options`: {`match`: `wildcard`}}, `action`: {}
+                    /action/realm; `from`: {}, `action`: {`realm`: `{{record.key}}`}
+                    /action/topic; `from`: {}, `action`: {`realm`: `a`, `topic`: `a..{{record.key}}`}
+                    /action/topic; `from`: {}, `action`: {`realm`: `a`, `topic`: `\\`wamp.{{record.key}}\\``}
+                    /action/procedure; `from`: {}, `action`: {`type`: `wamp_call`, `realm`: `a`, `procedure`: `bondy.{{record.key}}`}
                     /action/realm; `from`: {}, `action`: {`realm`: `a b`}
                     /action/topic; `from`: {}, `action`: {`realm`: `a`, `topic`: `a..b`}
                     /action/procedure; `from`: {}, `action`: {`type`: `wamp_call`, `realm`: `a`, `procedure`: `a b`}

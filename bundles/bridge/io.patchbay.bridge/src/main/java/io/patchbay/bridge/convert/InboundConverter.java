@@ -18,6 +18,7 @@ import io.patchbay.spi.trace.TraceHeaders;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -134,8 +135,8 @@ public final class InboundConverter {
                         ? expressions.compile(action.getString(targetKey), "/action/" + targetKey)
                         : null;
         isConstantProcedure = isCall && target != null && target.isConstant();
-        if (!isCall && action.has(targetKey) && Uri.of(action.getString(targetKey)).isReserved()) {
-            throw action.invalid(targetKey, "a URI that is not reserved");
+        if (target != null) {
+            validateTarget(action.get(targetKey), isConstantProcedure);
         }
         Object positional = action.has("args") ? action.value("args") : List.of("{{record.value}}");
         args = expressions.compile(positional, "/action/args");
@@ -150,6 +151,26 @@ public final class InboundConverter {
         }
         encoding = context.open(EncodingSpec.ofValues(spec));
         keyEncoding = context.openKeyEncoding(spec);
+    }
+
+    /** Rejects a template whose fixed text makes the URI invalid or reserved for every record. */
+    private static void validateTarget(ConfigReader template, boolean mayBeReserved) {
+        String text = template.asString();
+        if (text.contains("{{")) {
+            text = text.strip();
+            if (text.startsWith("\"") && text.endsWith("\"")) {
+                text = text.substring(1, text.length() - 1);
+            }
+            String suffix = text.substring(text.lastIndexOf("}}") + 2);
+            text = text.substring(0, text.indexOf("{{")) + "x" + suffix;
+        }
+        Uri sample = Uri.of(text);
+        if (!sample.isValid(UriRule.LOOSE)) {
+            throw template.invalid("a valid URI");
+        }
+        if (sample.isReserved() && !mayBeReserved) {
+            throw template.invalid("a URI that is not reserved");
+        }
     }
 
     /** Rejects a constant timeout for which the router would refuse every call. */
