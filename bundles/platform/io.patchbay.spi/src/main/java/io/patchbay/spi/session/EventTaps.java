@@ -78,6 +78,14 @@ public interface EventTaps {
          */
         default void admit(Dict details, Payload payload) {}
 
+        /** Returns whether the sink also receives events whose eligible lists omit its owner. */
+        default boolean includesPrivateEvents() {
+            return false;
+        }
+
+        /** Reports a matching event that the publisher's eligible or exclude lists withhold. */
+        default void onWithheld() {}
+
         /** Returns the name of the sink in traces, such as {@code mapping orders}. */
         default String name() {
             return "a sink";

@@ -37,6 +37,13 @@ public final class PublishTap {
         this.handler = handler;
     }
 
+    /** Returns whether the eligible and exclude lists of the publication admit the handler. */
+    boolean isEligibleFor(Publication publication) {
+        return publication.isEligible(owner)
+                || (handler.includesPrivateEvents()
+                        && publication.filter.withoutEligibleLists().includes(owner));
+    }
+
     /** Throws a {@link WampException} if the handler refuses the publication. */
     void admit(Publication publication) {
         try {
@@ -66,10 +73,13 @@ public final class PublishTap {
     }
 
     /** Reports that the options of the publication withhold it from the handler. */
-    void traceExclusion(Publication publication) {
-        publication.hasLocalReceivers = true;
-        String cause = publication.filter.explainExclusion(0, owner);
-        publication.trace.step(TraceStep.Kind.FILTERED, handler.name() + ": " + cause);
+    void withhold(Publication publication) {
+        handler.onWithheld();
+        if (publication.trace.isActive()) {
+            publication.hasLocalReceivers = true;
+            String cause = publication.filter.explainExclusion(0, owner);
+            publication.trace.step(TraceStep.Kind.FILTERED, handler.name() + ": " + cause);
+        }
     }
 
     private void traceOutcome(RequestTrace trace, CompletionStage<Void> stored) {

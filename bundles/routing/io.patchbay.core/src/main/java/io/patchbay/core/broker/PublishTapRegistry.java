@@ -78,10 +78,10 @@ public final class PublishTapRegistry {
                     @Override
                     public void accept(PublishTap[] taps) {
                         for (PublishTap tap : taps) {
-                            if (publication.isEligible(tap.owner)) {
+                            if (tap.isEligibleFor(publication)) {
                                 stored = both(stored, tap.dispatch(publication, publisher));
-                            } else if (publication.trace.isActive()) {
-                                tap.traceExclusion(publication);
+                            } else {
+                                tap.withhold(publication);
                             }
                         }
                     }
@@ -96,7 +96,7 @@ public final class PublishTapRegistry {
                 publication.topic,
                 taps -> {
                     for (PublishTap tap : taps) {
-                        if (publication.isEligible(tap.owner)) {
+                        if (tap.isEligibleFor(publication)) {
                             tap.admit(publication);
                         }
                     }

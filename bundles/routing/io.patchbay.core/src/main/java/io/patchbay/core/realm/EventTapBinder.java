@@ -162,6 +162,23 @@ public final class EventTapBinder implements EventTaps {
             }
         }
 
+        /**
+         * A suspended tap cannot count a private event, and therefore rejects it like any other.
+         */
+        @Override
+        public boolean includesPrivateEvents() {
+            TapHandler current = sink;
+            return current == null || current.includesPrivateEvents();
+        }
+
+        @Override
+        public void onWithheld() {
+            TapHandler current = sink;
+            if (current != null) {
+                current.onWithheld();
+            }
+        }
+
         @Override
         public String name() {
             TapHandler current = sink;
