@@ -31,7 +31,7 @@ final class SpoolSink implements Sink {
 
     private SendResult store(BridgeRecord record) {
         if (!SpoolFile.isValidTopic(record.topic())) {
-            return SendResult.rejected("the topic is not a valid directory name");
+            return SendResult.invalid("the topic is not a valid directory name");
         }
         try {
             writeDurably(record);

@@ -53,6 +53,6 @@ class PluginNameConnectorTest extends BidirectionalConnectorContract {
     @Test
     void rejectsTopicOutsideOfDirectory() throws Exception {
         assertThat(send(openSink(settings()), List.of(record("../outside", new byte[1]))))
-                .containsExactly(SendResult.rejected("the topic is not a valid directory name"));
+                .containsExactly(SendResult.invalid("the topic is not a valid directory name"));
     }
 }

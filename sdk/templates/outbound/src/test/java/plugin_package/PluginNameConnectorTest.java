@@ -66,6 +66,6 @@ class PluginNameConnectorTest extends ConnectorContract {
     @Test
     void rejectsTopicOutsideOfDirectory() throws Exception {
         assertThat(send(openSink(settings()), List.of(record("../outside", new byte[1]))))
-                .containsExactly(SendResult.rejected("the topic is not a valid directory name"));
+                .containsExactly(SendResult.invalid("the topic is not a valid directory name"));
     }
 }

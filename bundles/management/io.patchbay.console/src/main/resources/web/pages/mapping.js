@@ -142,6 +142,11 @@ function replay(name, id) {
   perform(async () => `Replayed ${plural(await api.post(path`/bridges/${name}/dead_letters`, undefined, { ids: id }), 'dead letter')}.`);
 }
 
+function skip(name) {
+  confirmDialog('Skip', `The records that ${name} is retrying become dead letters, and later ones continue.`, async () =>
+    `Skipped ${plural(await api.post(path`/bridges/${name}/skip`), 'record')}.`);
+}
+
 function purge(name, id) {
   const subject = id === undefined ? `all dead letters of ${name}` : `dead letter ${id}`;
   confirmDialog('Purge', `This permanently deletes ${subject}.`, async () =>
@@ -210,6 +215,7 @@ export const mappingPage = {
       resources: [mapping, deadLetters],
       isLive: true,
       actions: () => mapping.data && html`
+        ${['failing', 'degraded'].includes(mapping.data.state.state) ? button('Skip', 'skip-forward', () => skip(name), 'default') : nothing}
         ${button('Edit', 'pencil', () => editMapping(mapping.data.definition).catch(toastFailure), 'default')}
         ${mapping.data.state.state === 'paused'
           ? button('Resume', 'play-circle', () => setPaused({ name }, false))

@@ -41,36 +41,36 @@ class BridgeFaultsIT {
     private static final String TABLE =
             """
             route            fault     RECORD  KEY    TOPIC  EVERYTHING
-            http-out         REJECTED  DEAD    DEAD   DEAD   BLOCK
+            http-out         REJECTED  DEAD    DEAD   DEAD   DEAD
             http-out         REFUSED   DEAD    DEAD   DEAD   BLOCK
-            http-out         ERROR     DEAD    RETRY  RETRY  BLOCK
+            http-out         ERROR     SKIP    DEAD   WAIT   DEAD
             http-out         ABSENT    WAIT    WAIT   WAIT   BLOCK
-            http-out         SLOW      DEAD    RETRY  RETRY  BLOCK
-            kafka-out        REJECTED  DEAD    DEAD   DEAD   BLOCK
+            http-out         SLOW      WAIT    WAIT   WAIT   BLOCK
+            kafka-out        REJECTED  DEAD    DEAD   DEAD   DEAD
             kafka-out        REFUSED   (a)     (a)    DEAD   BLOCK
             kafka-out        ERROR     (b)     (b)    (b)    (b)
             kafka-out        ABSENT    (c)     WAIT   DEAD   BLOCK
             kafka-out        SLOW      (d)     (d)    (d)    BLOCK
-            kafka-in-callee  REJECTED  DEAD    DEAD   DEAD   BLOCK
+            kafka-in-callee  REJECTED  DEAD    DEAD   DEAD   DEAD
             kafka-in-callee  REFUSED   DEAD    DEAD   DEAD   BLOCK
-            kafka-in-callee  ERROR     DEAD    RETRY  RETRY  BLOCK
+            kafka-in-callee  ERROR     SKIP    DEAD   WAIT   DEAD
             kafka-in-callee  ABSENT    WAIT    WAIT   WAIT   BLOCK
-            kafka-in-callee  SLOW      DEAD    RETRY  RETRY  BLOCK
+            kafka-in-callee  SLOW      WAIT    WAIT   WAIT   BLOCK
             kafka-in-broker  REJECTED  (e)     (e)    (e)    (e)
             kafka-in-broker  REFUSED   (a)     (a)    WAIT   BLOCK
             kafka-in-broker  ERROR     (b)     (b)    (b)    (b)
             kafka-in-broker  ABSENT    (c)     WAIT   WAIT   BLOCK
             kafka-in-broker  SLOW      (d)     (d)    (d)    BLOCK
-            mqtt-out         REJECTED  DEAD    DEAD   DEAD   BLOCK
+            mqtt-out         REJECTED  DEAD    DEAD   DEAD   DEAD
             mqtt-out         REFUSED   (a)     DEAD   DEAD   BLOCK
             mqtt-out         ERROR     (b)     (b)    (b)    (b)
             mqtt-out         ABSENT    (f)     (f)    (f)    BLOCK
             mqtt-out         SLOW      (d)     (d)    (d)    BLOCK
-            mqtt-in-callee   REJECTED  DEAD    DEAD   DEAD   BLOCK
+            mqtt-in-callee   REJECTED  DEAD    DEAD   DEAD   DEAD
             mqtt-in-callee   REFUSED   DEAD    DEAD   DEAD   BLOCK
-            mqtt-in-callee   ERROR     DEAD    RETRY  RETRY  BLOCK
+            mqtt-in-callee   ERROR     SKIP    DEAD   WAIT   DEAD
             mqtt-in-callee   ABSENT    WAIT    WAIT   SPILL  BLOCK
-            mqtt-in-callee   SLOW      DEAD    RETRY  RETRY  BLOCK
+            mqtt-in-callee   SLOW      WAIT    WAIT   WAIT   BLOCK
             mqtt-in-broker   REJECTED  (e)     (e)    (e)    (e)
             mqtt-in-broker   REFUSED   (a)     (g)    WAIT   BLOCK
             mqtt-in-broker   ERROR     (b)     (b)    (b)    (b)

@@ -4,7 +4,10 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Client;
+import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.PluginJar;
+import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +20,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tests webhook delivery across outages of the web server, the router and the connector. */
@@ -41,7 +46,12 @@ class BridgeIT {
                    "match": {"realm": "realm1", "topic": "com.example.orders"},
                    "retry": {"min": "10ms", "max": "100ms"},
                    "action": {"topic": "orders", "key": "{{event.args |> nth(2)}}",
-                     "value": "{{event.args |> head}}", "options": {"encoding": "string"}}}]}
+                     "value": "{{event.args |> head}}", "options": {"encoding": "string"}}},
+                  {"name": "public", "link": "shop", "action": {"value": "{{event.args |> head}}"},
+                   "match": {"realm": "realm1", "topic": "com.example.notices"}},
+                  {"name": "archive", "link": "shop", "action": {"topic": "archive"},
+                   "match": {"realm": "realm1", "topic": "com.example.notices",
+                     "include_private": true}}]}
                 """
                         .formatted(server.url()));
         router.start();
@@ -87,6 +97,24 @@ class BridgeIT {
         assertThat(acknowledged).hasSize(700);
         NumberPublisher.assertInOrder(server.bodies());
         assertThat(server.hooks().stream().map(WebhookServer.Hook::id).distinct()).hasSize(700);
+    }
+
+    @Test
+    void countsPrivateEventsUnlessTheMappingIncludesThem() throws Exception {
+        try (Client publisher =
+                Client.overRawSocket(router.port("rawsocket-default"), Format.MSGPACK)) {
+            for (var list :
+                    Map.of("eligible", 1L, "eligible_authid", "ada", "eligible_authrole", "staff")
+                            .entrySet()) {
+                var options = Map.of("acknowledge", true, list.getKey(), List.of(list.getValue()));
+                publisher.request(Wamp.PUBLISH, options, "com.example.notices", List.of("private"));
+                publisher.expect(Wamp.PUBLISHED);
+            }
+        }
+
+        eventually().until(() -> server.hooks().size() == 3);
+        assertThat(server.hooks()).allMatch(hook -> hook.path().equals("/archive"));
+        assertThat(router.metric("patchbay_bridge_filtered_total")).isEqualTo(3);
     }
 
     @Test

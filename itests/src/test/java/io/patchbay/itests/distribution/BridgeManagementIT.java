@@ -44,7 +44,15 @@ class BridgeManagementIT {
     }
 
     private static Map<String, Object> link(String name) {
-        return Map.of("name", name, "connector", "http", "url", server.url(), "secret", "s3cret");
+        return Map.of(
+                "name",
+                name,
+                "connector",
+                "http",
+                "url",
+                server.url(),
+                "secret",
+                "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw");
     }
 
     /** Returns a mapping that sends a webhook for each user added to the realm. */
@@ -207,6 +215,33 @@ class BridgeManagementIT {
                                             .containsEntry("delivered", 1L)
                                             .containsEntry("failed", 2L));
             admin.result("bondy.bridge.remove", "letters");
+        } finally {
+            server.respondWith(204);
+        }
+    }
+
+    @Test
+    @Exercises("bondy.bridge.skip")
+    void skipsEventThatIsBeingRetried() throws Exception {
+        try (Caller admin = router.admin()) {
+            admin.result("bondy.bridge.link.add", link("broken"));
+            admin.result("bondy.bridge.add", mapping("stuck", "broken", "{{event.args |> last}}"));
+            assertThat(admin.result("bondy.bridge.skip", "stuck")).isEqualTo(0L);
+            server.respondWith(503);
+            addUser("gus");
+            addUser("hal");
+            eventually().until(() -> !status(admin, "stuck").get("retried").equals(0L));
+
+            assertThat(admin.result("bondy.bridge.skip", "stuck")).isEqualTo(1L);
+
+            assertThat(admin.result("bondy.bridge.dead_letter.list", "stuck"))
+                    .asString()
+                    .contains("skipped", "503", "gus")
+                    .doesNotContain("hal");
+            server.respondWith(204);
+            awaitHook("stuck", "hal");
+            admin.result("bondy.bridge.remove", "stuck");
+            admin.result("bondy.bridge.link.remove", "broken");
         } finally {
             server.respondWith(204);
         }

@@ -189,7 +189,7 @@ class EntryPointMemoryIT {
 
     private static void onUpstreamRequest(HttpExchange exchange) {
         UNANSWERED.add(exchange);
-        boolean isWebhook = exchange.getRequestHeaders().containsKey("x-event-id");
+        boolean isWebhook = exchange.getRequestHeaders().containsKey("webhook-id");
         if (!isWebhook) {
             UPSTREAM_REQUESTS.release();
         }

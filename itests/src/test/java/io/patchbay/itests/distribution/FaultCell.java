@@ -38,10 +38,12 @@ record FaultCell(String route, Fault fault, Scope scope, Outcome outcome) {
 
     /** What must happen to the affected messages. */
     enum Outcome {
-        /** They become dead letters. */
+        /**
+         * They become dead letters: at once if they are invalid, or after a short retry timeout.
+         */
         DEAD,
-        /** They become dead letters one by one, and the mapping is degraded while any is left. */
-        RETRY,
+        /** They are kept until an operator skips them. */
+        SKIP,
         /** They are kept, and the mapping is degraded. */
         WAIT,
         /** Like {@link #WAIT}, but those that would fill the broker's window are dead letters. */
@@ -77,6 +79,11 @@ record FaultCell(String route, Fault fault, Scope scope, Outcome outcome) {
 
     boolean isAtCallee() {
         return route.endsWith("-callee");
+    }
+
+    /** A short timeout must not end the retries of an outage. Other faults wait only without it. */
+    String retryTimeout() {
+        return outcome == Outcome.DEAD || fault == Fault.ABSENT ? "2s" : "never";
     }
 
     /** Returns whether the fault is in the network between the router and the broker. */

@@ -29,9 +29,6 @@ import java.util.Set;
 final class FaultCheck {
     private static final int MESSAGES_PER_KEY = 4;
 
-    /** The dead letters after which a mapping that has just started suspects itself. */
-    private static final int REJECTIONS_BEFORE_BLOCKING = 10;
-
     private final FaultCell cell;
     private final FaultRoute route;
     private final FaultFixture fixture;
@@ -165,18 +162,19 @@ final class FaultCheck {
         List<Message> waiting = undelivered();
         waiting.removeAll(dead);
         assertOnlyExpectedDeadLetters(dead);
-        if (cell.outcome() == Outcome.DEAD) {
-            assertThat(waiting).as("neither delivered nor dead letters").isEmpty();
+        if (cell.outcome() == Outcome.SKIP && !waiting.isEmpty()) {
+            fixture.request("POST", path + "/skip");
         }
-        if (cell.outcome() == Outcome.BLOCK) {
-            assertState("failing");
-        } else if (cell.outcome() == Outcome.WAIT || !waiting.isEmpty()) {
-            assertState("degraded");
-        } else if (cell.fault() == Fault.REFUSED || cell.scope() != Scope.RECORD) {
-            // A refusal or a run of dead letters is reported for a while after the last one.
-            assertState("running", "degraded");
+        if (cell.outcome() == Outcome.DEAD || cell.outcome() == Outcome.SKIP) {
+            assertThat(waiting).as("neither delivered nor dead letters").isEmpty();
+            // An edit or a restart begins a new count of dead letters.
+            assertState(
+                    "degraded",
+                    cell.scope() == Scope.EVERYTHING && interruptions == 1
+                            ? "degraded"
+                            : "running");
         } else {
-            assertState("running");
+            assertState(cell.outcome() == Outcome.BLOCK ? "failing" : "degraded");
         }
         assertCounters(waiting.size(), dead.size());
     }
@@ -187,9 +185,7 @@ final class FaultCheck {
                 .as("healthy messages among the dead letters")
                 .isEmpty();
         if (cell.outcome() == Outcome.WAIT || cell.outcome() == Outcome.BLOCK) {
-            int limit =
-                    cell.fault() == Fault.REJECTED ? REJECTIONS_BEFORE_BLOCKING * interruptions : 0;
-            assertThat(dead).as("dead letters").hasSizeLessThanOrEqualTo(limit);
+            assertThat(dead).as("dead letters").isEmpty();
         }
     }
 
@@ -205,12 +201,15 @@ final class FaultCheck {
                 assertThat(problems).as("problems").isEmpty();
             }
             case "degraded" -> {
-                assertThat(error)
-                        .as("error")
-                        .contains(FaultCell.BAD_TOPIC)
-                        .doesNotContain(FaultCell.GOOD_TOPIC);
                 assertThat(problems).as("problems").containsOnlyKeys("bridge_mapping_degraded");
-                assertThat(problems.get("bridge_mapping_degraded")).contains(FaultCell.BAD_TOPIC);
+                if (cell.scope() != Scope.EVERYTHING) {
+                    assertThat(error)
+                            .as("error")
+                            .contains(FaultCell.BAD_TOPIC)
+                            .doesNotContain(FaultCell.GOOD_TOPIC);
+                    assertThat(problems.get("bridge_mapping_degraded"))
+                            .contains(FaultCell.BAD_TOPIC);
+                }
             }
             default -> {
                 assertThat(error).as("error").isNotBlank();
@@ -286,7 +285,7 @@ final class FaultCheck {
         return ((Number) status.getOrDefault(field, 0)).longValue();
     }
 
-    /** Keeps healthy messages flowing, because a record is blamed only while others succeed. */
+    /** Keeps healthy messages flowing, because a mapping without any success is failing. */
     private void awaitWithTraffic(ThrowingRunnable assertion) throws Exception {
         sendOne();
         await(

@@ -6,7 +6,6 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.itests.distribution.FaultCell.Fault;
 import io.patchbay.itests.distribution.FaultCell.Message;
-import io.patchbay.itests.distribution.FaultCell.Scope;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
@@ -99,10 +98,7 @@ abstract class FaultRoute implements AutoCloseable {
         mapping.put("name", cell.name());
         mapping.put("link", linkName());
         mapping.put("meta", Map.of("revision", revision));
-        // Frequent retries cost CPU time, and only a single record must use up its attempts.
-        mapping.put(
-                "retry",
-                Map.of("min", "400ms", "max", cell.scope() == Scope.RECORD ? "400ms" : "2s"));
+        mapping.put("retry", Map.of("min", "400ms", "max", "2s", "timeout", cell.retryTimeout()));
         if (cell.isOutbound()) {
             String key = "{{event.args |> nth(3)}}";
             mapping.put(
@@ -142,12 +138,7 @@ abstract class FaultRoute implements AutoCloseable {
     }
 
     final int timeoutMillis() {
-        if (cell.fault() != Fault.SLOW) {
-            return 60_000;
-        }
-        // If healthy records time out too, the destination counts as unreliable, and a record that
-        // hangs gets a hundred attempts before it becomes the expected dead letter.
-        return cell.scope() == Scope.RECORD ? 4000 : 1000;
+        return cell.fault() == Fault.SLOW ? 1000 : 60_000;
     }
 
     final boolean isFaulty() {

@@ -37,7 +37,7 @@ public final class WebhookServer implements AutoCloseable {
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         int responseStatus = status;
         if (responseStatus == 204) {
-            String id = exchange.getRequestHeaders().getFirst("x-event-id");
+            String id = exchange.getRequestHeaders().getFirst("webhook-id");
             hooks.add(new Hook(exchange.getRequestURI().getPath(), id, body));
         }
         exchange.sendResponseHeaders(responseStatus, -1);

@@ -67,7 +67,7 @@ final class BridgeMetrics {
                 stats.failed.sum());
         sink.counter(
                 "filtered_total",
-                "Events and records excluded by the mapping's filter",
+                "Events and records excluded by the mapping's filter, and private events",
                 stats.filtered.sum());
         sink.counter(
                 "looped_total",
@@ -84,7 +84,7 @@ final class BridgeMetrics {
         String help =
                 "Events and records dropped, by reason: `full`, `expired`,"
                         + " `at_most_once`, `corrupt` (a lower bound), `unread` (lost at the"
-                        + " broker) or `dead_letter_overflow`";
+                        + " broker) or `dead_letter_overflow` (the content of a dead letter above 24 MiB)";
         mapping.dropCounts()
                 .forEach((reason, n) -> sink.counter("dropped_total", help, n, "reason", reason));
     }

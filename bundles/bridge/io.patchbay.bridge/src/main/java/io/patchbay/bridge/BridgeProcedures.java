@@ -58,6 +58,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 
 /** The {@code bondy.bridge.*} management procedures. */
 final class BridgeProcedures {
@@ -75,7 +76,9 @@ final class BridgeProcedures {
     private static final Schema LINK_DETAILS =
             LINK_SPEC.extend("LinkDetails").required(STRING, NAME).optional(STRING, ERROR);
     private static final Schema MATCH =
-            object().required(STRING, "realm", "topic").optional(OBJECT, "options");
+            object().required(STRING, "realm", "topic")
+                    .optional(OBJECT, "options")
+                    .optional(BOOLEAN, "include_private");
     private static final Schema MAPPING_SPEC =
             object("Mapping")
                     .optional(STRING, NAME)
@@ -230,6 +233,14 @@ final class BridgeProcedures {
                                 })
                         .route("POST /bridges/{mapping}/restart")
                         .handledBy(this::restart),
+                onMaster(
+                                "bridge.skip",
+                                "Make and count dead letters of the records that are being retried",
+                                name)
+                        .onEveryNode((call, results) -> ClusterDeadLetters.count(results, "made"))
+                        .returns(INTEGER)
+                        .route("POST /bridges/{mapping}/skip")
+                        .handledBy(this::skip),
                 onMaster(
                                 "bridge.offsets.reset",
                                 "Reset the offsets of a paused inbound mapping",
@@ -427,6 +438,22 @@ final class BridgeProcedures {
         String name = requireMappingSpec(call).name();
         return CompletableFuture.runAsync(() -> bridges.restart(name), worker)
                 .thenApply(ignored -> Payload.EMPTY);
+    }
+
+    private CompletionStage<Payload> skip(ManagementCall call) {
+        return runningMapping(call)
+                .skip()
+                .handle(
+                        (count, failure) -> {
+                            if (failure == null) {
+                                return Payload.of((long) count);
+                            }
+                            throw ManagementError.exception(
+                                    WampError.UNAVAILABLE,
+                                    ErrorMessages.unwrap(failure) instanceof TimeoutException
+                                            ? "the mapping is waiting for its connector or disk; try again"
+                                            : ErrorMessages.describe(failure));
+                        });
     }
 
     private CompletionStage<Payload> resetOffsets(ManagementCall call) {

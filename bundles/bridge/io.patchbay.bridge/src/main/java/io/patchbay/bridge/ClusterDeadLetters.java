@@ -62,6 +62,13 @@ final class ClusterDeadLetters {
         return Map.of(LETTERS, letters, HAS_MORE, hasMore);
     }
 
+    /** Adds up the dead letters that the nodes have changed, or fails unless all have answered. */
+    static long count(NodeResults results, String verb) {
+        long count = results.values().values().stream().mapToLong(Long.class::cast).sum();
+        results.requireAll(verb + " " + count + " dead letters");
+        return count;
+    }
+
     /** Lists one page. */
     record Listing() implements NodeAggregator {
 
@@ -123,9 +130,7 @@ final class ClusterDeadLetters {
 
         @Override
         public Object merge(ManagementCall call, NodeResults results) {
-            long count = results.values().values().stream().mapToLong(Long.class::cast).sum();
-            results.requireAll(verb + " " + count + " dead letters");
-            return count;
+            return count(results, verb);
         }
     }
 }

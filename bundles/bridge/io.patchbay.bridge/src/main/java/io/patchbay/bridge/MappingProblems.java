@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Gives every mapping that is not running, or is about to lose dead letters, a problem. */
+/** Gives every mapping that is not running, or whose dead letters fill up, a problem. */
 final class MappingProblems {
     private static final Logger LOG = LoggerFactory.getLogger(MappingProblems.class);
 
@@ -68,10 +68,7 @@ final class MappingProblems {
             if (queue.isHalfFull()) {
                 String name = mapping.spec().name();
                 String message =
-                        "the dead letters take more than half of their limit, "
-                                + (queue.dropped() > 0
-                                        ? "and some have already been dropped"
-                                        : "at which the oldest are dropped");
+                        "the dead letters take more than half of their limit, at which the mapping waits";
                 filling.put(name, message);
                 if (problems.raise(ProblemKind.BRIDGE_DEAD_LETTERS_FILLING, name, message)) {
                     LOG.warn("Mapping {}: {}", name, message);

@@ -192,7 +192,7 @@ class ConverterLifecycleTest {
     private RunningMapping start(boolean isOutbound) {
         var encodings = Map.of("encoding", ACME, "key_encoding", ACME);
         var json = new HashMap<String, Object>(Map.of("name", "m", "link", "test"));
-        json.put("retry", Map.of("min", "1ms", "max", "20ms", "limit", 1));
+        json.put("retry", Map.of("min", "1ms", "max", "20ms", "timeout", "0"));
         if (isOutbound) {
             json.put("match", Map.of("realm", FakeRealm.NAME, "topic", "t"));
             json.put(

@@ -635,7 +635,7 @@ class LinkAndMappingManagerTest {
     @Test
     void restartReplacesSinkAndKeepsQueuedEvents() throws Exception {
         apply(ordersMapping("exact", TOPIC, ""));
-        sendResult = CompletableFuture.completedFuture(SendResult.retry("stuck"));
+        sendResult = CompletableFuture.completedFuture(SendResult.failed("stuck"));
         realm.publish(TOPIC, 1).join();
         assertThat(awaitRecords(1)).containsExactly("1");
         onSinkClose = () -> sendResult = CompletableFuture.completedFuture(SendResult.ACCEPTED);
@@ -648,7 +648,7 @@ class LinkAndMappingManagerTest {
     @Test
     void replacesSinkThatKeepsFailing() throws Exception {
         timeout = Duration.ofSeconds(1);
-        sendResult = CompletableFuture.completedFuture(SendResult.retry("stuck"));
+        sendResult = CompletableFuture.completedFuture(SendResult.failed("stuck"));
         onSinkClose = () -> sendResult = CompletableFuture.completedFuture(SendResult.ACCEPTED);
         apply(ordersMapping("exact", TOPIC, ""));
 
@@ -760,7 +760,7 @@ class LinkAndMappingManagerTest {
                 received.addAll(batch.keySet());
                 batch.values().forEach(result -> result.complete(SendResult.ACCEPTED));
             } else {
-                invalid.complete(SendResult.rejected("invalid"));
+                invalid.complete(SendResult.invalid("invalid"));
                 batch.values().forEach(result -> result.complete(SendResult.interrupted("batch")));
             }
             batch.clear();
@@ -801,7 +801,7 @@ class LinkAndMappingManagerTest {
             var record = new BridgeRecord(text, "t", null, List.of(), payload, null, 0, Dict.EMPTY);
             letters.add(DeadLetter.of("test", BridgeRecordCodec.write(record)));
         }
-        bridges.mapping("in").orElseThrow().deadLetters.add(letters);
+        bridges.mapping("in").orElseThrow().deadLetters.add(letters, false);
 
         assertThat(awaitRecords(2)).containsExactly("first", "last");
     }
@@ -953,7 +953,7 @@ class LinkAndMappingManagerTest {
 
     @Test
     void updatePassesIfDestinationFailedBefore() throws Exception {
-        sendResult = CompletableFuture.completedFuture(SendResult.retry("down"));
+        sendResult = CompletableFuture.completedFuture(SendResult.failed("down"));
         apply(ordersMapping("exact", TOPIC, ""));
         realm.publish(TOPIC, 1).join();
         awaitRecords(1);
@@ -986,7 +986,7 @@ class LinkAndMappingManagerTest {
     void reportsAtMostOnceMappingUntilItDeliversAgain() throws Exception {
         var json = new HashMap<>(ordersMapping("exact", TOPIC, "").json());
         json.put("delivery", "at_most_once");
-        sendResult = CompletableFuture.completedFuture(SendResult.retry("down"));
+        sendResult = CompletableFuture.completedFuture(SendResult.failed("down"));
         apply(MappingSpec.read(json));
         RunningMapping mapping = bridges.mapping("orders").orElseThrow();
 
@@ -1016,7 +1016,7 @@ class LinkAndMappingManagerTest {
                 new BridgeRecord(
                         "", TOPIC, null, List.of(), "a".getBytes(UTF_8), null, 0, Dict.EMPTY);
         mapping.deadLetters.add(
-                List.of(new DeadLetter(0, 1, "refused", BridgeRecordCodec.write(record))));
+                List.of(new DeadLetter(0, 1, "refused", BridgeRecordCodec.write(record))), false);
 
         var replay = new FutureTask<>(() -> mapping.replay(List.of()));
         Thread.startVirtualThread(replay);

@@ -140,7 +140,7 @@ class SourceReleaserTest {
         bridges.mapping("in")
                 .orElseThrow()
                 .deadLetters
-                .add(List.of(DeadLetter.of("invalid", new byte[1])));
+                .add(List.of(DeadLetter.of("invalid", new byte[1])), false);
         QueueReplicator replicator = bridges.context().replicator();
         assertThat(replicator.status(DATA_ID + "/dead-letters").unreplicatedBytes()).isPositive();
         releaseFailures.set(Integer.MAX_VALUE);

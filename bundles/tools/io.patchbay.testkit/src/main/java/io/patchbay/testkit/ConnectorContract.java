@@ -203,7 +203,7 @@ public abstract class ConnectorContract {
             stages.add(
                     CompletableFuture.completedFuture(record)
                             .thenCompose(sink::send)
-                            .exceptionally(failure -> SendResult.retry(failure.toString())));
+                            .exceptionally(failure -> SendResult.failed(failure.toString())));
         }
         sink.flush();
         var results = new ArrayList<SendResult>();
@@ -391,7 +391,7 @@ public abstract class ConnectorContract {
         }
     }
 
-    /** Accepting would lose the record, and blaming it could make it a dead letter. */
+    /** Accepting would lose the record, and any other failure could make it a dead letter. */
     @Test
     void requestsRetryWhileBrokerIsUnavailable() throws Exception {
         assertSendFails(unavailableSettings(), result -> is(result, Kind.UNAVAILABLE));
@@ -422,7 +422,7 @@ public abstract class ConnectorContract {
         Sink sink = openSink(settings());
 
         deliver(sink, topic, List.of("before"));
-        sendUntil(sink, record(topic, payload.get()), result -> is(result, Kind.REJECTED));
+        sendUntil(sink, record(topic, payload.get()), result -> is(result, Kind.INVALID));
         deliver(sink, topic, List.of("after"));
 
         handler.awaitPayload("after");
@@ -468,11 +468,11 @@ public abstract class ConnectorContract {
 
     private static void assertRefusesOnly(Sink sink, BridgeRecord refused, BridgeRecord other)
             throws Exception {
-        sendUntil(sink, refused, result -> is(result, Kind.REFUSED));
+        sendUntil(sink, refused, ConnectorContract::isRefused);
 
         List<SendResult> results = send(sink, List.of(refused, other));
 
-        assertThat(results.getFirst()).matches(result -> is(result, Kind.REFUSED), "REFUSED");
+        assertThat(results.getFirst()).matches(ConnectorContract::isRefused, "refused");
         assertThat(results.getLast())
                 .as("the result for another topic")
                 .isEqualTo(SendResult.ACCEPTED);
@@ -530,9 +530,7 @@ public abstract class ConnectorContract {
                 return;
             }
             assertThat(result)
-                    .matches(
-                            it -> isTransient(it) || is(it, Kind.REFUSED),
-                            "a failure that is retried");
+                    .matches(it -> isTransient(it) || isRefused(it), "a failure that is retried");
             assertThat(attempt).as("attempts that ended with %s", result).isLessThan(MAX_ATTEMPTS);
             Thread.sleep(RETRY_DELAY_MS);
         }
@@ -556,7 +554,11 @@ public abstract class ConnectorContract {
 
     private static boolean isTransient(SendResult result) {
         return result instanceof SendResult.Failure
-                && !is(result, Kind.REJECTED)
-                && !is(result, Kind.REFUSED);
+                && !is(result, Kind.INVALID)
+                && !isRefused(result);
+    }
+
+    private static boolean isRefused(SendResult result) {
+        return result instanceof SendResult.Failure failure && failure.isRefused();
     }
 }

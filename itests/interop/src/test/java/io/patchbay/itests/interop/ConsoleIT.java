@@ -242,7 +242,7 @@ class ConsoleIT {
 
     @Test
     void addsBridgeAndReplaysDeadLetter() throws IOException {
-        var status = new AtomicInteger(400);
+        var status = new AtomicInteger(500);
         var webhook =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext(
@@ -274,6 +274,7 @@ class ConsoleIT {
             browser.evaluate("location.hash = '#/playground?realm=realm1&uri=com.orders'");
             user.click("Join realm1").choose("Publish").click("Publish").sees("published com.");
             user.visit("Bridges").sees("Paused 1 ").click("orders").click("Resume");
+            user.sees("HTTP status 500").click("Skip").submit("Skip").sees("Skipped 1 record");
             user.await("driver.find('button', 'Replay all')").checkAccessibility();
 
             status.set(204);

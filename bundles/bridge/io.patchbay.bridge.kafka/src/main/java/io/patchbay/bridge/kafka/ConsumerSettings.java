@@ -10,6 +10,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,10 @@ record ConsumerSettings(
                 bufferedBytes,
                 admission,
                 "raise message_bytes_max if the topic has batches of this size");
+    }
+
+    Duration sessionTimeout() {
+        return Duration.ofMillis(number(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG));
     }
 
     private long number(String key) {

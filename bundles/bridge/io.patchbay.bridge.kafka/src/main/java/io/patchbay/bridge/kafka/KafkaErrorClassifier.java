@@ -43,10 +43,10 @@ final class KafkaErrorClassifier {
                         : cause.getClass().getSimpleName() + ": " + cause.getMessage();
         String text = "topic " + topic + ": " + message;
         if (isPermanent(cause)) {
-            return SendResult.rejected(text);
+            return SendResult.invalid(text);
         }
         return cause instanceof UnknownServerException
-                ? SendResult.retry(text)
+                ? SendResult.failed(text)
                 : SendResult.unavailable(text);
     }
 

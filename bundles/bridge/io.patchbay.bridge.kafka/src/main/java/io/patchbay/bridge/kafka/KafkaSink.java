@@ -85,7 +85,7 @@ final class KafkaSink implements Sink, ProducerSession.Sender {
             }
             return sendWhenReady(record);
         } catch (IllegalArgumentException e) {
-            return fail(record, SendResult.rejected(String.valueOf(e.getMessage())));
+            return fail(record, SendResult.invalid(String.valueOf(e.getMessage())));
         } catch (TopicAuthorizationException | InvalidTopicException e) {
             SendResult result = KafkaErrorClassifier.classify(record.topic(), e);
             onResult(record, result);
@@ -270,7 +270,7 @@ final class KafkaSink implements Sink, ProducerSession.Sender {
     public void onResult(BridgeRecord record, SendResult result) {
         if (result instanceof SendResult.Failure failure) {
             barrier.onResult(record, failure);
-            if (failure.kind() == SendResult.Kind.REFUSED) {
+            if (failure.isRefused()) {
                 if (suspectTopics.size() >= MAX_SUSPECT_TOPICS) {
                     suspectTopics.clear();
                 }

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 /**
  * Consumes records for one mapping as a member of a consumer group, in a {@link PollTask}. Only
  * offsets of records that the handler has accepted are committed: every second, before partitions
- * are revoked, and on close.
+ * are revoked, and on close. The unfinished records of a partition that it loses are withdrawn.
  */
 final class KafkaSource implements Source, ConsumerRebalanceListener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSource.class);
@@ -84,19 +84,63 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
     private final ConsumerLag lag;
 
     private List<String> subscribedTopics = List.of();
-    private long nextUnblock;
-    private long nextTasks = System.nanoTime();
-    private boolean isMember;
     private long consumerBytes;
-    private long lastRecordNanos = System.nanoTime() - ACTIVE_NS;
-    private long lastPollNanos = System.nanoTime();
-    private boolean isPaused;
+    private final Deadline nextUnblock = new Deadline();
+    private final Deadline nextCommit = new Deadline();
+    private final Deadline activeUntil = new Deadline();
+
+    /**
+     * Until when the consumer is sure to own its partitions, because the group has confirmed it.
+     */
+    private final Deadline ownedUntil = new Deadline();
+
+    /** Until when back-pressure only delays the next poll. */
+    private final Deadline pollDue = new Deadline();
+
+    private Membership membership = Membership.JOINING;
+    private Flow flow = Flow.FETCHING;
+    private volatile Lifecycle lifecycle = Lifecycle.RUNNING;
+    private volatile boolean isPauseRequested;
     private volatile Faults faults = new Faults("", false);
     private volatile String currentError = "";
     private volatile String commitError = "";
-    private volatile boolean isPauseRequested;
-    private volatile boolean isClosed;
-    private volatile boolean hasFailed;
+
+    private enum Lifecycle {
+        RUNNING,
+        CLOSING,
+        FAILED
+    }
+
+    private enum Membership {
+        /** The consumer waits for the group to assign partitions. */
+        JOINING,
+        ASSIGNED
+    }
+
+    private enum Flow {
+        FETCHING,
+        /**
+         * The handler is full. All partitions are paused, and polls only maintain the membership.
+         */
+        PAUSED
+    }
+
+    /** A point in time, which has passed until it is set. */
+    private static final class Deadline {
+        private long nanos = System.nanoTime();
+
+        void setIn(long delayNanos) {
+            nanos = System.nanoTime() + delayNanos;
+        }
+
+        long remainingNanos() {
+            return nanos - System.nanoTime();
+        }
+
+        boolean hasPassed() {
+            return remainingNanos() <= 0;
+        }
+    }
 
     /** Describes what cannot be read, and whether that is everything. */
     private record Faults(String text, boolean isTotal) {
@@ -190,7 +234,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
 
     private long pollOrClose() {
         try {
-            if (!isClosed) {
+            if (lifecycle == Lifecycle.RUNNING) {
                 return pollOnce();
             }
             discardRecords();
@@ -202,7 +246,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
                     settings.name(),
                     e);
             currentError = "the Kafka consumer has stopped: " + e;
-            hasFailed = true;
+            lifecycle = Lifecycle.FAILED;
         }
         closeConsumer(CLOSE_TIMEOUT);
         return PollTask.DONE;
@@ -217,16 +261,17 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
             dispatchPolled();
             // A short pause only delays the next poll. A longer one pauses the partitions, because
             // the consumer must keep polling to stay in its group.
-            long delay = lastPollNanos + POLL_TIMEOUT.toNanos() - System.nanoTime();
+            long delay = pollDue.remainingNanos();
             if (shouldPause() && delay > 0) {
                 return delay;
             }
-            if (shouldPause() != isPaused) {
-                isPaused = !isPaused;
+            Flow wanted = shouldPause() ? Flow.PAUSED : Flow.FETCHING;
+            if (flow != wanted) {
+                flow = wanted;
                 updatePausedPartitions();
             }
             delay = poll();
-            lastPollNanos = System.nanoTime();
+            pollDue.setIn(POLL_TIMEOUT.toNanos());
             currentError = "";
             dispatchPolled();
             return delay;
@@ -257,8 +302,9 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
             return POLL_TIMEOUT.toNanos();
         }
         // The client would spin on a response that it may not read.
-        boolean mayWait = responseLimit.reservedBytes() > 0 || (!isPaused && !memory.isWaiting());
-        boolean isActive = memory.isHeld() || System.nanoTime() - lastRecordNanos < ACTIVE_NS;
+        boolean mayWait =
+                responseLimit.reservedBytes() > 0 || (flow == Flow.FETCHING && !memory.isWaiting());
+        boolean isActive = memory.isHeld() || !activeUntil.hasPassed();
         boolean hasIdleThread = mayWait && !isActive && IDLE_THREADS.tryAcquire();
         boolean waits = hasIdleThread || (mayWait && isActive);
         try {
@@ -267,7 +313,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
             records.partitions().forEach(blockedPartitions::remove);
             records.forEach(polled::add);
             if (!records.isEmpty()) {
-                lastRecordNanos = System.nanoTime();
+                activeUntil.setIn(ACTIVE_NS);
                 return 0;
             }
             if (waits || responseLimit.reservedBytes() > 0) {
@@ -331,22 +377,23 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
      * a consumer rejoin its group.
      */
     private void runDueTasks() {
-        if (System.nanoTime() - nextTasks < 0) {
+        if (!nextCommit.hasPassed()) {
             return;
         }
         trackPositions();
         commitError = tryCommit();
+        rejoinIfUnconfirmed();
         try {
             // The answer would be behind the response that waits for memory.
             boolean mayAsk = !memory.isWaiting();
             lag.update(
-                    isMember && currentError.isEmpty(),
+                    membership == Membership.ASSIGNED && currentError.isEmpty(),
                     partition -> mayAsk && topics.isReadable(partition));
         } catch (KafkaException e) {
             LOG.debug("Mapping {}: failed to query the partitions", settings.name(), e);
         }
         retryBlockedPartitions();
-        nextTasks = System.nanoTime() + COMMIT_INTERVAL_NS;
+        nextCommit.setIn(COMMIT_INTERVAL_NS);
     }
 
     /**
@@ -377,9 +424,11 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
     private String tryCommit() {
         try {
             commit(offsetTrackers.keySet());
+            confirmOwnership();
             return "";
         } catch (RebalanceInProgressException e) {
-            return ""; // the next polls complete the rebalance
+            confirmOwnership(); // the next polls complete the rebalance
+            return "";
         } catch (KafkaException e) {
             String cause = "failed to commit Kafka offsets: " + KafkaErrorClassifier.describe(e);
             if (commitError.isEmpty()) {
@@ -392,8 +441,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
     /** Charges what has been fetched, and frees it if it is stuck while others need the memory. */
     private void updateMemory() {
         chargeFetches();
-        if ((shouldPause() || System.nanoTime() - lastRecordNanos > ACTIVE_NS)
-                && memory.mustYield()) {
+        if ((shouldPause() || activeUntil.hasPassed()) && memory.mustYield()) {
             discardRecords();
         }
     }
@@ -409,9 +457,9 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
     }
 
     private void retryBlockedPartitions() {
-        if (!blockedPartitions.isEmpty() && System.nanoTime() - nextUnblock >= 0) {
+        if (!blockedPartitions.isEmpty() && nextUnblock.hasPassed()) {
             // Only a new assignment makes the consumer discard the fetch that it failed to read.
-            nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
+            nextUnblock.setIn(UNBLOCK_INTERVAL_NS);
             consumer.unsubscribe();
             subscribe();
         }
@@ -458,7 +506,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
                         .formatted(
                                 offset, partition, error.orElse(cause == null ? failure : cause));
         if (blockedPartitions.isEmpty()) {
-            nextUnblock = System.nanoTime() + UNBLOCK_INTERVAL_NS;
+            nextUnblock.setIn(UNBLOCK_INTERVAL_NS);
         }
         blockedPartitions.put(partition, description);
         reportFaults();
@@ -479,7 +527,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
 
     @Override
     public boolean hasFailed() {
-        return hasFailed;
+        return lifecycle == Lifecycle.FAILED;
     }
 
     @Override
@@ -492,7 +540,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
      */
     private void updatePausedPartitions() {
         for (TopicPartition partition : consumer.assignment()) {
-            if (isPaused
+            if (flow == Flow.PAUSED
                     || !topics.isCommittable(partition)
                     || startPositions.isDeferred(partition)) {
                 consumer.pause(List.of(partition));
@@ -599,8 +647,7 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
     private void drainAndCommit(Collection<TopicPartition> partitions) {
         long deadline = System.nanoTime() + DRAIN_TIMEOUT_NS;
         try {
-            while (partitions.stream().anyMatch(this::hasPendingRecord)
-                    && System.nanoTime() - deadline < 0) {
+            while (hasPendingRecord(partitions) && System.nanoTime() - deadline < 0) {
                 Thread.sleep(1);
             }
             commit(partitions);
@@ -614,14 +661,16 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
         }
     }
 
-    private boolean hasPendingRecord(TopicPartition partition) {
-        OffsetTracker tracker = offsetTrackers.get(partition);
-        return tracker != null && tracker.hasPendingRecord();
+    private boolean hasPendingRecord(Collection<TopicPartition> partitions) {
+        return partitions.stream()
+                .map(offsetTrackers::get)
+                .anyMatch(tracker -> tracker != null && tracker.hasPendingRecord());
     }
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-        isMember = true;
+        membership = Membership.ASSIGNED;
+        confirmOwnership();
         chargeConsumer(consumerBytes(consumer.assignment().size()));
         lag.retainAssigned();
         blockedPartitions.keySet().retainAll(consumer.assignment());
@@ -636,15 +685,38 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
-        isMember = false;
+        membership = Membership.JOINING;
         polled.discard(consumer);
         startPositions.onPartitionsLost(partitions);
+        withdraw(partitions);
         partitions.forEach(offsetTrackers::remove);
+    }
+
+    private void withdraw(Collection<TopicPartition> partitions) {
+        handler.withdraw(partitions.stream().flatMap(it -> tracker(it).unfinished()).toList());
+    }
+
+    private void confirmOwnership() {
+        ownedUntil.setIn(settings.sessionTimeout().toNanos() / 2);
+    }
+
+    /**
+     * Gives up the partitions if the group may be about to move them. A consumer that is cut off
+     * from the brokers would otherwise learn of that only when it reconnects.
+     */
+    private void rejoinIfUnconfirmed() {
+        if (!hasPendingRecord(offsetTrackers.keySet())) {
+            confirmOwnership(); // there is nothing to withdraw
+        } else if (ownedUntil.hasPassed()) {
+            withdraw(List.copyOf(offsetTrackers.keySet()));
+            consumer.unsubscribe();
+            subscribe();
+        }
     }
 
     @Override
     public void close() {
-        isClosed = true;
+        lifecycle = Lifecycle.CLOSING;
         task.wake();
         try {
             task.join(CLOSE_TIMEOUT.multipliedBy(2).plusNanos(DRAIN_TIMEOUT_NS));

@@ -3,6 +3,7 @@ package io.patchbay.bridge.kafka;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /**
  * Tracks the highest contiguous processed offset of a partition, so that a commit never skips an
@@ -45,8 +46,14 @@ final class OffsetTracker {
         return pending.isEmpty() ? nextOffset : pending.getFirst().offset();
     }
 
+    /** Also true while a record waits, because a commit shows that the partition is still owned. */
     boolean needsCommit() {
-        return committableOffset() != committedOffset;
+        return committableOffset() != committedOffset || hasPendingRecord();
+    }
+
+    /** Returns the results that have not arrived. */
+    Stream<CompletableFuture<Void>> unfinished() {
+        return pending.stream().map(PendingRecord::done).filter(done -> !done.isDone());
     }
 
     void markCommitted(long offset) {

@@ -252,10 +252,10 @@ class ProducerSession {
 
     private SendResult toFailure(Sender sender, TopicPartition partition, Exception exception) {
         SendResult.Failure failure = KafkaErrorClassifier.classify(partition.topic(), exception);
-        if (failure.kind() == SendResult.Kind.REFUSED) {
+        if (failure.isRefused()) {
             return failure;
         }
-        if (failure.kind() == SendResult.Kind.REJECTED) {
+        if (failure.kind() == SendResult.Kind.INVALID) {
             return mayReject() ? failure : SendResult.unavailable(failure.cause());
         }
         SendResult.Failure earlier = abortCause();

@@ -81,7 +81,7 @@ record TopicState(
                             SendResult.refused(
                                     "topic " + topic + " does not exist or is not permitted"));
             case INVALID ->
-                    Optional.of(SendResult.rejected("the name of topic " + topic + " is invalid"));
+                    Optional.of(SendResult.invalid("the name of topic " + topic + " is invalid"));
             case PRESENT, UNKNOWN -> Optional.empty();
         };
     }

@@ -414,6 +414,51 @@ class KafkaConnectorIT {
     }
 
     @Test
+    void withdrawsUnfinishedRecordsOnRebalance() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var first = new RecordingRecordHandler(false);
+        var second = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options());
+                Source former =
+                        connection.source("in-" + topic, 1, options("topics", topic), first)) {
+            send(sink, KafkaFixture.record(topic, "k", "one"));
+            first.awaitRecords(1);
+
+            // The range assignor prefers the member with the lower client ID.
+            try (Source next =
+                    connection.source("in-" + topic, 0, options("topics", topic), second)) {
+                second.awaitPayload("one");
+                assertThat(first.acks.getFirst()).isCancelled();
+            }
+            first.acks.forEach(ack -> ack.complete(null));
+        }
+    }
+
+    @Test
+    void withdrawsUnfinishedRecordsWhileCutOffFromTheGroup() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var handler = new RecordingRecordHandler(false);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options());
+                Source source =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            send(sink, KafkaFixture.record(topic, "k", "one"));
+            handler.awaitRecords(1);
+
+            KafkaFixture.BROKER.kill();
+            try {
+                await().atMost(Duration.ofMinutes(1)).until(handler.acks.getFirst()::isCancelled);
+            } finally {
+                KafkaFixture.BROKER.restart();
+            }
+
+            handler.awaitRecords(2).acks.getLast().complete(null);
+        }
+        assertThat(handler.payloads()).containsExactly("one", "one");
+    }
+
+    @Test
     void deadLettersCorruptRecordAndContinues() throws Exception {
         String topic = KafkaFixture.createTopic(1);
         var handler = new RecordingRecordHandler(true);
@@ -873,7 +918,7 @@ class KafkaConnectorIT {
     }
 
     private static String rejectionCause(SendResult result) {
-        assertThat(result).hasFieldOrPropertyWithValue("kind", SendResult.Kind.REJECTED);
+        assertThat(result).hasFieldOrPropertyWithValue("kind", SendResult.Kind.INVALID);
         return ((SendResult.Failure) result).cause();
     }
 
@@ -899,7 +944,7 @@ class KafkaConnectorIT {
 
     private static boolean isTransient(SendResult result) {
         return result instanceof SendResult.Failure failure
-                && failure.kind() != SendResult.Kind.REJECTED
-                && failure.kind() != SendResult.Kind.REFUSED;
+                && failure.kind() != SendResult.Kind.INVALID
+                && !failure.isRefused();
     }
 }

@@ -163,7 +163,7 @@ class KafkaContractIT extends BidirectionalConnectorContract {
                                 0,
                                 Dict.EMPTY));
             }
-            assertThat(send(sink, batch)).extracting("kind").containsOnly(SendResult.Kind.REFUSED);
+            assertThat(send(sink, batch)).extracting("refused").containsOnly(true);
             awaitPartialError(source, "not authorized to access topic " + hidden);
             deliver(sink, healthy, List.of("during"));
             handler.awaitPayload("during");

@@ -7,7 +7,6 @@ import io.patchbay.api.session.WampException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -23,18 +22,16 @@ final class MqttErrorClassifier {
     static SendResult.Failure classify(String topic, Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof MqttRejectedException rejection) {
-            return new SendResult.Failure(
-                    rejection.kind(), "topic " + topic + ": " + describe(cause), Duration.ZERO);
+            return rejection.toFailure("topic " + topic + ": " + describe(cause));
         }
         return cause instanceof IllegalArgumentException
-                ? SendResult.rejected(describe(cause))
+                ? SendResult.invalid(describe(cause))
                 : SendResult.unavailable(describe(cause));
     }
 
     /** Returns whether only this message has failed, and the broker has not published it. */
     static boolean isDeclined(SendResult.Failure failure) {
-        return failure.kind() == SendResult.Kind.REJECTED
-                || failure.kind() == SendResult.Kind.REFUSED;
+        return failure.kind() == SendResult.Kind.INVALID || failure.isRefused();
     }
 
     /** Returns a description of the failure for logs and status output. */

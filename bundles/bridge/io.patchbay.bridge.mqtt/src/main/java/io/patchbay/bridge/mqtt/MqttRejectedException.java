@@ -21,15 +21,15 @@ final class MqttRejectedException extends Exception {
     }
 
     /** Returns what the reason code says about a message. */
-    SendResult.Kind kind() {
+    SendResult.Failure toFailure(String cause) {
         return switch (reasonCode) {
             // Implementation specific error, packet identifier in use or not found
-            case UNSPECIFIED, 0x83, 0x91, 0x92 -> SendResult.Kind.RETRIABLE;
+            case UNSPECIFIED, 0x83, 0x91, 0x92 -> SendResult.failed(cause);
             // Not authorized, topic name not accepted
-            case 0x87, 0x90 -> SendResult.Kind.REFUSED;
+            case 0x87, 0x90 -> SendResult.refused(cause);
             // Rate too high, quota exceeded. Some subscribers may have received the message.
-            case 0x96, 0x97 -> SendResult.Kind.UNAVAILABLE;
-            default -> SendResult.Kind.REJECTED;
+            case 0x96, 0x97 -> SendResult.unavailable(cause);
+            default -> SendResult.invalid(cause);
         };
     }
 }

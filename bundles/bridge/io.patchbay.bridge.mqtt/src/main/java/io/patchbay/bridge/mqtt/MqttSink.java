@@ -24,8 +24,8 @@ import java.util.function.Function;
  * in-flight records on its first retriable failure and replaced for the next batch.
  *
  * <p>A broker may refuse a message by closing the connection, which is the only way in MQTT 3.1.1.
- * A record that was in flight on several lost connections is therefore sent alone. It is rejected
- * if the broker repeatedly accepts the connection and then closes it on that record.
+ * A record that was in flight on several lost connections is therefore sent alone. It is invalid if
+ * the broker repeatedly accepts the connection and then closes it on that record.
  */
 final class MqttSink implements Sink {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
@@ -102,7 +102,7 @@ final class MqttSink implements Sink {
                 reconnect();
             }
             isInBatch = true;
-            boolean isAlone = isSuspect(record) && drain();
+            boolean isAlone = mustSendAlone(record) && drain();
             earlierFailure = session.failure().get();
             if (earlierFailure == null) {
                 earlierFailure = barrier.failIfTripped(record);
@@ -124,7 +124,7 @@ final class MqttSink implements Sink {
                 .whenComplete((result, failure) -> inFlight.decrement());
     }
 
-    private boolean isSuspect(BridgeRecord record) {
+    private boolean mustSendAlone(BridgeRecord record) {
         return !failureCounts.isEmpty()
                 && failureCounts.getOrDefault(record.id(), 0) >= FAILURES_BEFORE_ISOLATION;
     }
@@ -151,7 +151,7 @@ final class MqttSink implements Sink {
             }
         }
         failureCounts.remove(record.id());
-        return SendResult.rejected(
+        return SendResult.invalid(
                 "the MQTT broker closes the connection whenever it receives this message; it may"
                         + " exceed a limit of the broker or lack permission");
     }

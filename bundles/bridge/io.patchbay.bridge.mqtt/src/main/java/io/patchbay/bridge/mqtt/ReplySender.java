@@ -33,7 +33,7 @@ final class ReplySender implements AutoCloseable {
             PahoConnection connection, InboundMessage request, BridgeRecord reply) {
         if (reply.topic().chars().filter(c -> c == '/').count() > MAX_TOPIC_SEPARATORS) {
             return CompletableFuture.completedStage(
-                    SendResult.rejected("the response topic has too many levels"));
+                    SendResult.invalid("the response topic has too many levels"));
         }
         var properties =
                 new PublishProperties(

@@ -487,10 +487,10 @@ class MqttConnectorIT {
         try (BrokerConnection connection = connect(Kind.ARTEMIS);
                 Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
             assertThat(send(sink, record("a/+/b", "x")))
-                    .hasFieldOrPropertyWithValue("kind", SendResult.Kind.REJECTED);
+                    .hasFieldOrPropertyWithValue("kind", SendResult.Kind.INVALID);
             assertThat(send(sink, record("a\u0001b", "x")))
                     .isEqualTo(
-                            SendResult.rejected(
+                            SendResult.invalid(
                                     "'topic' contains U+0001, which MQTT does not allow"));
             assertThat(send(sink, record("a/b", "x", "qos", 7L)))
                     .isInstanceOfSatisfying(
@@ -510,7 +510,7 @@ class MqttConnectorIT {
                             Dict.EMPTY);
             assertThat(send(sink, header))
                     .isEqualTo(
-                            SendResult.rejected("'x' contains U+000A, which MQTT does not allow"));
+                            SendResult.invalid("'x' contains U+000A, which MQTT does not allow"));
             assertThat(send(sink, record("a/b", "x"))).isEqualTo(SendResult.ACCEPTED);
         }
     }
@@ -589,7 +589,7 @@ class MqttConnectorIT {
                 Source ignored = connection.source("in-" + topic, 0, from, handler)) {
             assertThat(send(sink, record(topic, "x".repeat(200 << 10))))
                     .isEqualTo(
-                            SendResult.rejected(
+                            SendResult.invalid(
                                     "the message exceeds the broker's maximum packet size of 204800 bytes"));
             send(sink, record(topic, "x".repeat(150 << 10)));
             send(sink, record(topic, "small"));
@@ -822,7 +822,7 @@ class MqttConnectorIT {
                         connection.source("in-" + topic, 0, options("topics", topic), handler)) {
             assertThat(send(sink, record(topic, "published in 1970")))
                     .isEqualTo(
-                            SendResult.rejected(
+                            SendResult.invalid(
                                     "the message expired in the queue: message_expiry is 3600s"));
             send(sink, queued);
             handler.awaitRecords(1);
@@ -948,7 +948,7 @@ class MqttConnectorIT {
 
     private static boolean isTransient(SendResult result) {
         return result instanceof SendResult.Failure failure
-                && failure.kind() != SendResult.Kind.REJECTED
-                && failure.kind() != SendResult.Kind.REFUSED;
+                && failure.kind() != SendResult.Kind.INVALID
+                && !failure.isRefused();
     }
 }

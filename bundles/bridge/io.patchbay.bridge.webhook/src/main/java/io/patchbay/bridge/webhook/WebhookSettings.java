@@ -5,6 +5,7 @@ import static io.patchbay.api.config.SettingsBinder.requireSecret;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.bridge.SendResult.Kind;
 import io.patchbay.api.config.Description;
 import io.patchbay.api.config.Setting;
 import io.patchbay.api.outbound.ConnectionSettings;
@@ -13,6 +14,7 @@ import io.patchbay.support.http.UrlBuilder;
 
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -30,15 +32,24 @@ record WebhookSettings(
                         choices = {"POST", "PUT", "PATCH", "DELETE"})
                 @Description("HTTP method.")
                 String method,
-        @Setting(key = "secret", secret = true) @Description("Key with which requests are signed.")
+        @Setting(key = "secret", secret = true)
+                @Description(
+                        "Key with which requests are signed: `whsec_` and at least 24 random bytes in Base64.")
                 Optional<String> secret,
         @Setting(key = "connections", byDefault = "16", min = "1", max = "1000")
                 @Description("Maximum number of concurrent requests.")
                 int connections,
+        @Setting(key = "statuses.*")
+                @Description(
+                        "Kind of failure for an HTTP status: `invalid`, `unavailable` or `failed`.")
+                Map<String, String> statuses,
         ConnectionSettings connection) {
     static final String METHOD = "method";
     static final List<String> METHODS = List.of("POST", "PUT", "PATCH", "DELETE");
 
+    private static final int MIN_KEY_BYTES = 24;
+    private static final Map<String, Kind> KINDS =
+            Map.of("invalid", Kind.INVALID, "unavailable", Kind.UNAVAILABLE, "failed", Kind.FAILED);
     private static final Pattern CREDENTIALS =
             Pattern.compile("(https?://)((?:[^/?#@%]|%\\p{XDigit}{2})++)@");
 
@@ -60,6 +71,47 @@ record WebhookSettings(
                 UrlBuilder.isValid(url),
                 "url",
                 "a URL that starts with http:// or https:// and has a host, but no fragment");
+        requireSecret(
+                secret.isEmpty() || decodeKey(secret.get()).length >= MIN_KEY_BYTES,
+                "secret",
+                "whsec_ and at least 24 bytes in Base64, as from 'openssl rand -base64 32'");
+        statuses.forEach(
+                (status, kind) -> {
+                    String key = "statuses." + status;
+                    require(
+                            status.matches("[3-5][0-9][0-9]"),
+                            key,
+                            "a status from 300 to 599 as the key");
+                    require(
+                            KINDS.containsKey(kind),
+                            key,
+                            "'invalid', 'unavailable' or 'failed' instead of '" + kind + "'");
+                });
+    }
+
+    Optional<byte[]> signingKey() {
+        return secret.map(WebhookSettings::decodeKey);
+    }
+
+    /** Returns an empty array if the secret is malformed. */
+    private static byte[] decodeKey(String secret) {
+        try {
+            return Base64.getDecoder()
+                    .decode(secret.substring(secret.startsWith("whsec_") ? "whsec_".length() : 0));
+        } catch (IllegalArgumentException e) {
+            return new byte[0];
+        }
+    }
+
+    /** Returns the kind of failure for a status other than 2xx. */
+    Kind kindOf(int status) {
+        Kind standard =
+                switch (status) {
+                    case 400, 413, 422 -> Kind.INVALID;
+                    case 401, 407, 429, 502, 503, 504 -> Kind.UNAVAILABLE;
+                    default -> Kind.FAILED;
+                };
+        return KINDS.getOrDefault(statuses.getOrDefault(Integer.toString(status), ""), standard);
     }
 
     /** Moves the credentials of a URL to a header (RFC 7617). */

@@ -6,6 +6,8 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.SendResult.Effect;
+import io.patchbay.api.bridge.SendResult.Kind;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.outbound.ClientRequest;
@@ -19,7 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.HexFormat;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,19 +35,14 @@ import javax.crypto.Mac;
 /**
  * Sends the records of one mapping, and translates each response to a {@link SendResult}.
  *
- * <p>A receiver can deduplicate requests by {@code x-event-id} and authenticate them by {@code
- * x-signature}, which is {@code sha256=} followed by the hex-encoded HMAC-SHA256 of {@code
- * x-event-timestamp}, a dot and the body.
+ * <p>The ID, timestamp and signature follow the <a
+ * href="https://www.standardwebhooks.com/">Standard Webhooks</a> specification.
  */
 final class WebhookSink implements Sink {
     /** Starts a topic that adds nothing to the link's URL. */
     static final String FRAGMENT = "#";
 
     private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
-
-    /** The statuses other than redirects that refuse a credential, URL, method or content type. */
-    private static final Set<Integer> ENDPOINT_STATUSES =
-            Set.of(401, 402, 403, 404, 405, 406, 407, 410, 415, 421, 426);
 
     private final WebhookConnector.Link link;
     private final String method;
@@ -84,7 +81,7 @@ final class WebhookSink implements Sink {
                     });
         } catch (IllegalArgumentException e) {
             return completedStage(
-                    SendResult.rejected("cannot build the webhook request: " + e.getMessage()));
+                    SendResult.invalid("cannot build the webhook request: " + e.getMessage()));
         }
     }
 
@@ -121,21 +118,22 @@ final class WebhookSink implements Sink {
             headers.set("content-type", contentType);
         }
         // The time of this attempt, because receivers limit the age of a signature.
-        String now = Long.toString(System.currentTimeMillis());
-        headers.set("x-event-id", record.id())
-                .set("x-event-published", Long.toString(record.timestamp()))
-                .set("x-event-timestamp", now);
-        String secret = link.settings().secret().orElse("");
-        if (!secret.isEmpty()) {
-            headers.set("x-signature", sign(secret, now, record.payloadOrEmpty()));
-        }
+        String now = Long.toString(Instant.now().getEpochSecond());
+        String id = record.id().replace('.', '_'); // a dot separates the signed fields
+        headers.set("webhook-id", id)
+                .set("webhook-timestamp", now)
+                .set("x-event-published", Long.toString(record.timestamp()));
+        link.settings()
+                .signingKey()
+                .map(key -> sign(key, id, now, record.payloadOrEmpty()))
+                .ifPresent(signature -> headers.set("webhook-signature", signature));
         return headers;
     }
 
-    static String sign(String secret, String timestamp, byte[] body) {
-        Mac mac = Hashes.newHmacSha256(secret.getBytes(UTF_8));
-        mac.update((timestamp + ".").getBytes(UTF_8));
-        return "sha256=" + HexFormat.of().formatHex(mac.doFinal(body));
+    static String sign(byte[] key, String id, String timestamp, byte[] body) {
+        Mac mac = Hashes.newHmacSha256(key);
+        mac.update((id + "." + timestamp + ".").getBytes(UTF_8));
+        return "v1," + Base64.getEncoder().encodeToString(mac.doFinal(body));
     }
 
     private static SendResult toFailure(Throwable failure) {
@@ -146,7 +144,7 @@ final class WebhookSink implements Sink {
         }
         return switch (exception.reason()) {
             case TIMEOUT -> SendResult.timedOut(cause);
-            case CLOSED, TOO_LARGE, WRONG_PROTOCOL -> SendResult.retry(cause);
+            case CLOSED, TOO_LARGE, WRONG_PROTOCOL -> SendResult.failed(cause);
             default -> SendResult.unavailable(cause);
         };
     }
@@ -158,24 +156,22 @@ final class WebhookSink implements Sink {
             link.throttle().resetBackoff();
             return SendResult.ACCEPTED;
         }
-        if (status == 429) {
+        Kind kind = link.settings().kindOf(status);
+        if (status == 429 && kind == Kind.UNAVAILABLE) {
             return throttled(
                     retryAfter(response)
                             .map(delay -> link.throttle().extend(cause, delay))
                             .orElseGet(() -> link.throttle().start(cause)));
         }
-        if (status / 100 == 5 || status == 408 || status == 425) {
-            // The server may have processed the event, so the result is not THROTTLED.
+        Effect effect =
+                switch (status) {
+                    case 408, 504 -> Effect.TIMED_OUT;
+                    default -> status / 100 == 5 ? Effect.UNKNOWN : Effect.NONE;
+                };
+        if (effect != Effect.NONE || status == 425 || status == 429) {
             retryAfter(response).ifPresent(delay -> link.throttle().extend(cause, delay));
-            return switch (status) {
-                case 503 -> SendResult.unavailable(cause);
-                case 408, 504 -> SendResult.timedOut(cause);
-                default -> SendResult.retry(cause);
-            };
         }
-        return status / 100 == 3 || ENDPOINT_STATUSES.contains(status)
-                ? SendResult.refused(cause)
-                : SendResult.rejected(cause);
+        return new SendResult.Failure(kind, effect, cause, Duration.ZERO);
     }
 
     /** Parses seconds or a date (RFC 9110 section 10.2.3). Ignores a time that is not ahead. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,11 +32,17 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
 class WebhookConnectorTest {
+    private static final String SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
+
     private final List<ReceivedRequest> received = new CopyOnWriteArrayList<>();
     private final WebhookConnector connector = new WebhookConnector(OutboundService.standalone());
     private HttpServer server;
@@ -65,7 +72,9 @@ class WebhookConnectorTest {
                                 "url",
                                 url,
                                 "secret",
-                                "s3cret",
+                                SECRET,
+                                "statuses",
+                                Map.of("418", "invalid", "501", "unavailable", "407", "failed"),
                                 "timeout",
                                 "30s",
                                 "headers",
@@ -160,36 +169,61 @@ class WebhookConnectorTest {
         assertThat(request.line()).isEqualTo("POST /hooks/orders?code=abc");
         assertThat(request.body()).isEqualTo("{\"paid\":true}");
         assertThat(request.header("content-type")).isEqualTo("application/json");
-        assertThat(request.header("x-event-id")).isEqualTo("q-1");
+        assertThat(request.header("webhook-id")).isEqualTo("q-1");
         assertThat(request.header("x-bridge-path")).isEqualTo("o");
         assertThat(request.header("x-event-published")).isEqualTo("1700000000000");
-        String signedAt = request.header("x-event-timestamp");
-        assertThat(Long.parseLong(signedAt)).isGreaterThanOrEqualTo(start);
-        byte[] body = request.body().getBytes(UTF_8);
-        assertThat(request.header("x-signature"))
-                .isEqualTo(WebhookSink.sign("s3cret", signedAt, body));
-        // printf '1700000000000.{"paid":true}' | openssl dgst -sha256 -hmac s3cret
-        assertThat(WebhookSink.sign("s3cret", "1700000000000", body))
-                .isEqualTo(
-                        "sha256=5815cfe158696f05c67a7a070ef3662bf2b70a06d48837a793cac162710b8bc7");
+        String signedAt = request.header("webhook-timestamp");
+        assertThat(Long.parseLong(signedAt))
+                .isBetween(start / 1000, System.currentTimeMillis() / 1000);
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(Base64.getDecoder().decode(SECRET.substring(6)), "HmacSHA256"));
+        byte[] signature = mac.doFinal(("q-1." + signedAt + "." + request.body()).getBytes(UTF_8));
+        assertThat(request.header("webhook-signature"))
+                .isEqualTo("v1," + Base64.getEncoder().encodeToString(signature));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"s3cret", "whsec_c2hvcnQ=", "whsec_not base64, although long enough!!!"})
+    void rejectsMalformedSecretWithoutShowingIt(String secret) {
+        var settings = ConfigReader.of(Map.of("url", "http://localhost", "secret", secret));
+
+        assertThatThrownBy(() -> connector.open("shop", settings))
+                .hasMessageContaining("/secret")
+                .hasMessageNotContaining(secret);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"204, invalid", "4xx, invalid", "409, rejected"})
+    void rejectsUnknownStatusOrKind(String key, String kind) {
+        var settings =
+                ConfigReader.of(Map.of("url", "http://localhost", "statuses", Map.of(key, kind)));
+
+        assertThatThrownBy(() -> connector.open("shop", settings))
+                .hasMessageContaining("/statuses/" + key);
     }
 
     @ParameterizedTest
     @CsvSource({
         "204, ACCEPTED",
-        "308, REFUSED",
-        "400, REJECTED",
-        "401, REFUSED",
-        "403, REFUSED",
-        "404, REFUSED",
-        "408, TIMED_OUT",
-        "413, REJECTED",
-        "422, REJECTED",
-        "429, THROTTLED",
-        "500, RETRIABLE",
-        "502, RETRIABLE",
+        "308, FAILED",
+        "400, INVALID",
+        "401, UNAVAILABLE",
+        "403, FAILED",
+        "404, FAILED",
+        "408, FAILED",
+        "409, FAILED",
+        "413, INVALID",
+        "422, INVALID",
+        "429, UNAVAILABLE",
+        "500, FAILED",
+        "502, UNAVAILABLE",
         "503, UNAVAILABLE",
-        "504, TIMED_OUT"
+        "504, UNAVAILABLE",
+        // moved by the link
+        "407, FAILED",
+        "418, INVALID",
+        "501, UNAVAILABLE"
     })
     void mapsHttpStatusToSendResult(int responseStatus, String expected) throws Exception {
         status = responseStatus;
@@ -217,7 +251,7 @@ class WebhookConnectorTest {
         var record =
                 new BridgeRecord("1", "t", null, List.of(), null, null, 0, Dict.of("method", 7L));
 
-        assertThat(kind(send(record))).isEqualTo("REJECTED");
+        assertThat(kind(send(record))).isEqualTo("INVALID");
     }
 
     @Test
@@ -238,7 +272,7 @@ class WebhookConnectorTest {
                         "orders",
                         RecordHeader.of("Content-Type", "application/cloudevents+json"),
                         RecordHeader.of("x_key", "forged"),
-                        RecordHeader.of("x_signature", "forged")));
+                        RecordHeader.of("webhook_signature", "forged")));
 
         ReceivedRequest request = received.getFirst();
         assertThat(request.header("content-type")).isEqualTo("application/cloudevents+json");
@@ -282,7 +316,8 @@ class WebhookConnectorTest {
         try (BrokerConnection connection = connector.open("shop", settings);
                 Sink sink = connection.sink("test", ConfigReader.of(Map.of()))) {
             for (int i = 0; i < 3; i++) {
-                assertThat(kind(send(sink, record("orders")))).isEqualTo("TIMED_OUT");
+                assertThat(send(sink, record("orders")))
+                        .hasFieldOrPropertyWithValue("effect", SendResult.Effect.TIMED_OUT);
             }
         }
     }
@@ -312,9 +347,8 @@ class WebhookConnectorTest {
 
     @Test
     void rejectsDotSegmentAndInjectedHeader() throws Exception {
-        assertThat(kind(send(record("a/../b")))).isEqualTo("REJECTED");
-        assertThat(kind(send(record("a", RecordHeader.of("x", "1\r\ny: 2")))))
-                .isEqualTo("REJECTED");
+        assertThat(kind(send(record("a/../b")))).isEqualTo("INVALID");
+        assertThat(kind(send(record("a", RecordHeader.of("x", "1\r\ny: 2"))))).isEqualTo("INVALID");
         assertThat(received).isEmpty();
     }
 

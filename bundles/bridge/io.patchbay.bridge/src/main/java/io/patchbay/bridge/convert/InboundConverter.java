@@ -80,14 +80,17 @@ public final class InboundConverter {
 
     /** The publication or call produced from a record. */
     public record Request(boolean isCall, Uri target, Dict options, Payload payload) {
+        public LocalSession.Call startCall(LocalSession session) {
+            return session.startCall(target, options, payload, (details, part) -> {});
+        }
+
         /**
-         * Makes the call, and cancels it after its timeout. The router's own timer is not
+         * Waits for the call, and cancels it after its timeout. The router's own timer is not
          * sufficient, because it is off by default and a callee may take it over.
          */
-        public CompletionStage<Void> call(LocalSession session) {
+        public CompletionStage<Void> awaitResult(LocalSession.Call call) {
             long requested = options.get(TIMEOUT) instanceof Number millis ? millis.longValue() : 0;
-            LocalSession.Call call =
-                    session.startCall(target, options, payload, (details, part) -> {});
+
             return call.result()
                     .thenRun(() -> {})
                     .toCompletableFuture()

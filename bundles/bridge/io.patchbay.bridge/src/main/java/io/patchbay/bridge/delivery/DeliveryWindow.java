@@ -1,35 +1,39 @@
 package io.patchbay.bridge.delivery;
 
 import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.SendResult.Effect;
 import io.patchbay.api.bridge.SendResult.Failure;
 import io.patchbay.api.bridge.SendResult.Kind;
+import io.patchbay.bridge.delivery.KeyQueue.State;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.SequencedMap;
+import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The records that a mapping has read and not finished. It hands them out in order per key and at
- * the destination's pace, and carries out the verdicts of the {@link FailureModel}.
+ * the destination's pace, and applies the rules of {@code docs/reference/bridge-failures.md}. What
+ * happens to a record depends only on the results of its own key.
  *
  * <p>The owner {@linkplain #add adds} records, sends what {@link #next} returns, and ends each
- * attempt with {@link #succeed}, {@link #fail}, {@link #putBack} or {@link #remove}. Confined to
- * one thread, except for {@link #stall}.
+ * attempt with {@link #succeed}, {@link #fail}, {@link #putBack}, {@link #reject} or {@link
+ * #remove}. A key is <em>stuck</em> from a failure that is retried until its next success, or until
+ * it has no record left. Confined to one thread, except for {@link #stall}.
  *
  * @param <T> the owner's representation of a record
  */
@@ -41,24 +45,17 @@ public final class DeliveryWindow<T> {
 
     private static final long REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final long OVERTAKE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final long HANG_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** This many interrupted probes suggest a crash, and as many are then sent on their own. */
-    private static final int INTERRUPTED_PROBES = 4;
+    private static final long MIN_REQUESTED_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MAX_REQUESTED_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /** Further interruptions of a record get a backoff and are reported, as they may not end. */
     private static final int MAX_INTERRUPTIONS = 10;
 
     /** Even a source that cannot wait gets this long, so that a single retry costs no record. */
-    private static final long SOURCE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long EVICTION_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final ProbeRounds.Timing LOOK_AHEAD =
-            new ProbeRounds.Timing(Duration.ofSeconds(1), Duration.ofSeconds(10));
-    private static final ProbeRounds.Timing MAKE_ROOM =
-            new ProbeRounds.Timing(Duration.ZERO, Duration.ofMinutes(1));
+    /** A key that is stuck for less is not reported. */
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** One direction of a mapping. Its methods must not call the window. */
     public interface Owner<T> {
@@ -69,11 +66,14 @@ public final class DeliveryWindow<T> {
         /** Called for a failed record of an at-most-once mapping. */
         void onDropped(T record);
 
-        /** Names where a record goes, such as {@code topic orders}, or returns an empty string. */
+        /** Names where a record goes, such as {@code topic orders}. */
         String destinationOf(T record);
 
         /** Returns whether memory allows no further record. */
         boolean isBufferFull();
+
+        /** Returns whether a dead letter could be stored. If not, no attempt starts. */
+        boolean hasRoomForDeadLetters();
 
         /**
          * Returns whether an attempt that is due may start. After a refusal, the owner must call
@@ -83,130 +83,76 @@ public final class DeliveryWindow<T> {
             return true;
         }
 
-        /** Returns whether the records behind the window will soon be refused. */
-        default boolean isQueueFilling() {
-            return false;
-        }
-
-        /** Returns whether a record keeps so much of the queue occupied that it will fill up. */
-        default boolean isPinningQueue(T record) {
-            return false;
-        }
-
         /** See {@link io.patchbay.api.bridge.Source#maxWaitingRecords}. */
         default int maxWaitingRecords() {
             return 0;
         }
-
-        /**
-         * Returns whether failed records may become dead letters so that later ones can be tried.
-         */
-        default boolean mayMakeRoom() {
-            return false;
-        }
-
-        /** Returns whether the owner can send probes from beyond the window. */
-        default boolean canLookAhead() {
-            return false;
-        }
-    }
-
-    /** What to do with a record beyond the window in the search for one that succeeds. */
-    public enum ProbeAdvice {
-        SEND,
-        SKIP,
-        WAIT
     }
 
     private final Owner<T> owner;
     private final DeliveryPolicy policy;
     private final MappingStats stats;
+    private final FailureTimes failureTimes;
     private final LongSupplier clock;
     private final int maxInFlightPerKey;
-    private final FailureModel model;
+    private final long timeoutNanos;
     private final Pacer pacer;
-    private final StallTracker stalls = new StallTracker();
-    private final ProbeRounds probes = new ProbeRounds();
-    private final ProbeRounds lookAhead = new ProbeRounds();
+    private final SplittableRandom jitter;
 
     private final SequencedSet<Delivery<T>> unfinished = new LinkedHashSet<>();
     private final Map<OrderingKey, KeyQueue<T>> queues = new HashMap<>();
     private final Deque<KeyQueue<T>> ready = new ArrayDeque<>();
-    private final NavigableSet<KeyQueue<T>> schedule =
+    private final NavigableSet<KeyQueue<T>> backingOff =
             new TreeSet<>(
                     (a, b) ->
                             a.retryAtNanos == b.retryAtNanos
                                     ? Long.compare(a.id, b.id)
                                     : Long.signum(a.retryAtNanos - b.retryAtNanos));
 
-    /** The keys whose last result was a failure, oldest first, each with its description. */
-    private final SequencedMap<KeyQueue<T>, String> stuck = new LinkedHashMap<>();
+    /** The stuck keys, oldest first. */
+    private final SequencedSet<KeyQueue<T>> stuck = new LinkedHashSet<>();
 
     private int stuckRecords;
 
     /** Since when at least one key has been stuck. */
     private long stuckSinceNanos;
 
+    /** When the first key got stuck after the last success, if any did. */
+    private @Nullable Long failingSinceNanos;
+
+    /** The last time at which a local failure kept all keys from being attempted. */
+    private long outageNanos;
+
     private long newestSequence;
     private long nextReviewNanos;
-
-    /** Spaces out the retries of a blocked mapping, however many keys it has. */
-    private long nextRetryNanos;
-
-    /** The topic whose refusal has started the current look-ahead, if any. */
-    private @Nullable String refusedTopic;
-
-    private long lastSuccessNanos;
-    private int roomToMake = 1;
+    private boolean hasSucceeded;
     private boolean wasRetry;
-    private boolean isSlotRefused;
+    private boolean isRefusedByOwner;
     private boolean isStopping;
+
+    /** Why an at-most-once record was dropped since the last success, if one was. */
+    private @Nullable Stall dropped;
+
     private volatile @Nullable Stall stall;
 
     /**
      * Creates an empty window.
      *
      * @param isPipelined whether several records of one key may be in flight
-     * @param clock returns monotonic nanoseconds
      */
-    public DeliveryWindow(
-            Owner<T> owner,
-            DeliveryPolicy policy,
-            boolean isPipelined,
-            MappingStats stats,
-            LongSupplier clock) {
+    public DeliveryWindow(Owner<T> owner, DeliveryContext context, boolean isPipelined) {
+        long now = context.clock().getAsLong();
         this.owner = owner;
-        this.policy = policy;
-        this.stats = stats;
-        this.clock = clock;
+        this.policy = context.policy();
+        this.stats = context.stats();
+        this.failureTimes = context.failureTimes();
+        this.clock = context.clock();
         this.maxInFlightPerKey = isPipelined ? MAX_RECORDS : 1;
-        this.model = new FailureModel(policy);
-        this.nextReviewNanos = clock.getAsLong();
-        this.nextRetryNanos = nextReviewNanos;
-        this.lastSuccessNanos = nextReviewNanos;
-        this.pacer = new Pacer(policy, nextReviewNanos);
-    }
-
-    /** Makes no dead letter of a rejected record until another has succeeded. */
-    public void distrust() {
-        model.distrust();
-    }
-
-    /** Keeps each restart of a broken mapping from making further dead letters. */
-    public void distrustIfBlockedBefore(int deadLetters) {
-        if (deadLetters >= FailureModel.MAX_REJECTIONS) {
-            distrust();
-        }
-    }
-
-    /** Skips the wait before the first probe, because an earlier window has already waited. */
-    public void probeEarly() {
-        model.probeEarly();
-    }
-
-    /** Returns whether a few more attempts will bring the verdict on the oldest record. */
-    public boolean hasSuspect() {
-        return !unfinished.isEmpty() && model.needsAttempt(unfinished.getFirst().history, true);
+        this.timeoutNanos = TimeUnit.NANOSECONDS.convert(policy.retryTimeout());
+        this.pacer = new Pacer(policy, now);
+        this.jitter = new SplittableRandom(now);
+        this.nextReviewNanos = now;
+        this.outageNanos = now;
     }
 
     /** Returns the oldest unfinished record, if any. */
@@ -222,16 +168,19 @@ public final class DeliveryWindow<T> {
                 || owner.isBufferFull();
     }
 
-    /** Adds a record. Sequence numbers must increase, and must not be negative. */
+    /** Adds a record. Sequence numbers must not decrease. */
     public void add(OrderingKey key, long sequence, T record) {
-        KeyQueue<T> queue =
-                queues.computeIfAbsent(key, it -> new KeyQueue<>(it, sequence, maxInFlightPerKey));
+        KeyQueue<T> queue = queues.get(key);
+        if (queue == null) {
+            queue = new KeyQueue<>(key, sequence, maxInFlightPerKey, failureTimes.take(key));
+            queues.put(key, queue);
+        }
         var delivery = new Delivery<>(record, sequence, queue);
         newestSequence = sequence;
         unfinished.add(delivery);
-        queue.waiting.put(sequence, delivery);
-        stuckRecords += isStuck(queue) ? 1 : 0;
-        markIfReady(queue);
+        queue.add(delivery);
+        stuckRecords += queue.failure == null ? 0 : 1;
+        enqueueIfReady(queue);
     }
 
     /** Starts the next attempt, or returns {@code null} if none is due. Call it periodically. */
@@ -240,62 +189,51 @@ public final class DeliveryWindow<T> {
         if (now - nextReviewNanos >= 0 && !isStopping) {
             review(now);
         }
-        isSlotRefused = false;
+        isRefusedByOwner = !owner.hasRoomForDeadLetters();
+        if (isRefusedByOwner) {
+            onOutage();
+            return null;
+        }
         if (!pacer.hasSlot() || pacer.delayNanos(now) > 0) {
             return null;
         }
         while (!ready.isEmpty() && !ready.element().canSend()) {
-            ready.remove().isReady = false;
+            ready.remove().isEnqueued = false;
         }
         boolean isRetryDue = retryDelayNanos(now) <= 0;
-        if ((isRetryDue || !ready.isEmpty()) && !owner.tryReserveSlot()) {
-            isSlotRefused = true;
+        if (!isRetryDue && ready.isEmpty()) {
+            return null;
+        }
+        if (!owner.tryReserveSlot()) {
+            isRefusedByOwner = true;
             return null;
         }
         // Retries and first attempts take turns, so that neither starves the other.
         wasRetry = isRetryDue && (!wasRetry || ready.isEmpty());
+        KeyQueue<T> queue = wasRetry ? backingOff.removeFirst() : ready.remove();
         if (wasRetry) {
-            KeyQueue<T> queue = schedule.removeFirst();
-            queue.isScheduled = false;
-            resume(queue);
-            nextRetryNanos = now + Math.min(policy.backoff().min().toNanos(), IDLE_NANOS);
-            return start(queue, now);
+            queue.resume();
+        } else {
+            queue.isEnqueued = false;
         }
-        KeyQueue<T> queue = ready.poll();
-        if (queue == null) {
-            return null;
-        }
-        queue.isReady = false;
         return start(queue, now);
     }
 
     private Delivery<T> start(KeyQueue<T> queue, long now) {
-        Delivery<T> probe = queue.nextProbe;
-        if (probe != null && model.needsAttempt(queue.head().history, true)) {
-            probe = null; // another key has provided the evidence
-        }
-        queue.nextProbe = null;
-        Delivery<T> delivery = probe == null ? queue.head() : probe;
-        delivery.isProbe = probe != null;
-        delivery.isRetry = isStuck(queue);
-        queue.waiting.remove(delivery.sequence);
+        Delivery<T> delivery = Objects.requireNonNull(queue.unsent);
+        queue.unsent = delivery.next;
         queue.inFlight++;
-        queue.lastSentNanos = now;
-        model.onSend(delivery.history);
+        countFailedTime(queue, now);
+        delivery.isRetry = queue.failure != null;
         pacer.onSend(delivery, now);
-        markIfReady(queue);
+        enqueueIfReady(queue);
         return delivery;
     }
 
     private long retryDelayNanos(long now) {
-        if (schedule.isEmpty() || isStopping || !pacer.hasRetrySlot()) {
-            return IDLE_NANOS;
-        }
-        KeyQueue<T> queue = schedule.first();
-        FailureModel.History history = queue.head().history;
-        boolean isSpaced =
-                model.isBlocked() && history.mayBeAtFault() && !model.needsAttempt(history, false);
-        return Math.max(queue.retryAtNanos - now, isSpaced ? nextRetryNanos - now : 0);
+        return backingOff.isEmpty() || isStopping || !pacer.hasRetrySlot()
+                ? IDLE_NANOS
+                : backingOff.first().retryAtNanos - now;
     }
 
     /** Returns how long the owner may wait for a record or result before it calls {@link #next}. */
@@ -303,7 +241,7 @@ public final class DeliveryWindow<T> {
         long now = clock.getAsLong();
         long limit = stuck.isEmpty() ? IDLE_NANOS : REVIEW_NANOS;
         long due = Math.max(pacer.delayNanos(now), ready.isEmpty() ? retryDelayNanos(now) : 0);
-        return pacer.hasSlot() && !isSlotRefused ? Math.min(limit, due) : limit;
+        return pacer.hasSlot() && !isRefusedByOwner ? Math.min(limit, due) : limit;
     }
 
     /** Ends an attempt that the destination has accepted. */
@@ -312,25 +250,15 @@ public final class DeliveryWindow<T> {
         KeyQueue<T> queue = delivery.queue;
         endAttempt(delivery, now);
         pacer.onSuccess(delivery, now);
-        model.onSuccess(delivery.history);
-        stalls.onSuccess(queue.key.topic());
-        lastSuccessNanos = now;
-        roomToMake = 1;
-        lookAhead.reset();
-        probes.reset();
-        if (delivery.isProbe) {
-            queue.acceptedProbe = delivery;
-            queue.waiting.put(delivery.sequence, delivery);
-        } else {
-            queue.acceptedProbe = null;
-            queue.faultyRecords = 0;
-            queue.triedSequence = -1;
+        hasSucceeded = true;
+        failingSinceNanos = null;
+        dropped = null;
+        queue.failedNanos = 0;
+        if (queue.state == State.SENDING) {
+            unstick(queue);
+        }
+        if (!delivery.isFinished) {
             finish(delivery);
-            if (!queue.isHalted) {
-                unstick(queue);
-                // After a retry, the pipeline grows by one with each result.
-                queue.maxInFlight = Math.min(maxInFlightPerKey, queue.maxInFlight + 1);
-            }
             owner.onDelivered(delivery.record);
         }
         advance(queue, now);
@@ -338,12 +266,13 @@ public final class DeliveryWindow<T> {
 
     /** Ends an attempt that has failed. */
     public void fail(Delivery<T> delivery, Failure failure) {
-        if (failure.kind() != Kind.INTERRUPTED) {
+        if (delivery.isFinished) {
+            putBack(delivery);
+        } else if (failure.kind() != Kind.INTERRUPTED) {
             countFailure(delivery, failure);
         } else if (++delivery.interruptions > MAX_INTERRUPTIONS) {
             countFailure(delivery, SendResult.throttled(failure.cause(), failure.delay()));
         } else {
-            delivery.queue.isHalted = true; // until its later records are back as well
             putBack(delivery);
         }
     }
@@ -351,72 +280,85 @@ public final class DeliveryWindow<T> {
     private void countFailure(Delivery<T> delivery, Failure failure) {
         long now = clock.getAsLong();
         KeyQueue<T> queue = delivery.queue;
-        boolean isOverload = failure.kind() == Kind.TIMED_OUT && pacer.onTimeout(delivery, now);
+        if (failure.effect() == Effect.TIMED_OUT) {
+            pacer.onTimeout(delivery, now);
+        }
         endAttempt(delivery, now);
-        var context =
-                new FailureModel.Context(
-                        isOverload,
-                        failure.kind() == Kind.TIMED_OUT && now - delivery.sentNanos >= HANG_NANOS,
-                        isUrgent(delivery),
-                        queue.faultyRecords,
-                        stuck.size());
-        queue.hasHung = context.hasHung() && !isOverload;
         stats.recordError(failure.cause());
-        if (delivery.isProbe) {
-            queue.isHalted = true;
+        delivery.failure = failure;
+        delivery.failures++;
+        if (failure.kind() == Kind.FAILED) {
+            countFailedTime(queue, now);
         }
-        switch (model.onFailure(delivery.history, failure, context)) {
-            case RETRY -> keep(delivery, now);
-            case FAULTY -> {
-                queue.faultyRecords += failure.kind() == Kind.REJECTED ? 0 : 1;
-                stalls.onFaulty(
-                        queue.key.topic(), describe(delivery), failure.kind() == Kind.REFUSED, now);
-                if (!policy.isAtLeastOnce()) {
-                    stalls.onDiscarded(describe(delivery), false);
-                }
-                deadLetter(delivery);
-            }
-            case EXHAUSTED -> {
-                stalls.onDiscarded(describe(delivery), false);
-                deadLetter(delivery);
-            }
-            case DROP -> {
-                stalls.onDiscarded(describe(delivery), true);
-                finish(delivery);
-                updateStall(now);
-                owner.onDropped(delivery.record);
-            }
-        }
-        if (queue.isHalted && queue.inFlight == 0 && !queue.waiting.isEmpty() && !isStopping) {
-            probeIfDue(delivery, now);
+        if (failure.kind() == Kind.INVALID) {
+            deadLetter(delivery, failure.cause());
+        } else if (!policy.isAtLeastOnce() && failure.effect() != Effect.NONE) {
+            dropped = new Stall(describe(delivery, failure.cause()), false);
+            finish(delivery);
+            owner.onDropped(delivery.record);
+        } else if (failure.kind() == Kind.FAILED && queue.failedNanos >= timeoutNanos) {
+            deadLetter(delivery, "the key has failed for retry.timeout: " + failure.cause());
+        } else {
+            retry(delivery, failure, now);
         }
         advance(queue, now);
-        if (stall == null && stuck.isEmpty()) {
-            updateStall(now); // the owner of an empty window does not poll
+    }
+
+    private void retry(Delivery<T> delivery, Failure failure, long now) {
+        KeyQueue<T> queue = delivery.queue;
+        stats.retried.increment();
+        queue.state = State.HALTED;
+        if (stuck.add(queue)) {
+            stuckSinceNanos = stuck.size() == 1 ? now : stuckSinceNanos;
+            failingSinceNanos = Objects.requireNonNullElse(failingSinceNanos, now);
+            queue.stuckSinceNanos = now;
+            stuckRecords += queue.size;
         }
+        // The later records of a pipeline fail only because the oldest one has.
+        if (queue.failure == null || queue.oldest == delivery) {
+            queue.failure = failure.withCause(describe(delivery, failure.cause()));
+            queue.countedUntilNanos = now;
+        }
+    }
+
+    /** Counts the time since a key's last attempt began or ended, if its last result counts. */
+    private void countFailedTime(KeyQueue<T> queue, long now) {
+        if (queue.failure != null && queue.failure.kind() == Kind.FAILED) {
+            queue.failedNanos += Math.min(now - queue.countedUntilNanos, now - outageNanos);
+        }
+        queue.countedUntilNanos = now;
+    }
+
+    /** Reports that a local failure keeps all keys waiting, which is not their failed time. */
+    public void onOutage() {
+        outageNanos = clock.getAsLong();
     }
 
     /** Ends an attempt that was not made. The record keeps its place. */
     public void putBack(Delivery<T> delivery) {
-        long now = clock.getAsLong();
-        endAttempt(delivery, now);
-        pacer.refund();
-        delivery.queue.waiting.put(delivery.sequence, delivery);
-        advance(delivery.queue, now);
+        delivery.haltKey();
+        advance(delivery.queue, cancelAttempt(delivery));
+    }
+
+    /** Ends the attempt of a record that cannot be converted, and makes it a dead letter. */
+    public void reject(Delivery<T> delivery, String cause) {
+        stats.recordError(cause);
+        deadLetter(delivery, cause);
+        advance(delivery.queue, cancelAttempt(delivery));
     }
 
     /** Ends the attempt of a record that needs no delivery, such as a filtered or expired one. */
     public void remove(Delivery<T> delivery) {
+        finish(delivery);
+        advance(delivery.queue, cancelAttempt(delivery));
+    }
+
+    /** Returns the current time. */
+    private long cancelAttempt(Delivery<T> delivery) {
         long now = clock.getAsLong();
-        KeyQueue<T> queue = delivery.queue;
         endAttempt(delivery, now);
         pacer.refund();
-        nextRetryNanos = delivery.isRetry ? now : nextRetryNanos;
-        finish(delivery);
-        if (delivery.isProbe && !queue.isHalted && probes.isRunning(now)) {
-            queue.nextProbe = queue.firstUntried();
-        }
-        advance(queue, now);
+        return now;
     }
 
     private void endAttempt(Delivery<T> delivery, long now) {
@@ -424,267 +366,157 @@ public final class DeliveryWindow<T> {
         pacer.onEnd(delivery, now);
     }
 
-    private void keep(Delivery<T> delivery, long now) {
-        KeyQueue<T> queue = delivery.queue;
-        stats.retried.increment();
-        queue.isHalted = true;
-        queue.waiting.put(delivery.sequence, delivery);
-        if (delivery.history.mayBeAtFault()) {
-            queue.triedSequence = Math.max(queue.triedSequence, delivery.sequence);
-        }
-        repeatProbeAfterCrash(delivery);
-        if (!isStuck(queue)) {
-            stuckSinceNanos = stuck.isEmpty() ? now : stuckSinceNanos;
-            queue.stuckSinceNanos = now;
-            stuckRecords += queue.size();
-            stalls.onKeyStuck(now);
-        }
-        if (!isStuck(queue) || queue.head() == delivery) {
-            stuck.put(queue, describe(delivery));
-        }
-    }
-
-    /** If the oldest record crashes its receiver, a probe can only succeed without following it. */
-    private void repeatProbeAfterCrash(Delivery<T> failed) {
-        KeyQueue<T> queue = failed.queue;
-        boolean isUnavailable = failed.history.kind() == Kind.UNAVAILABLE;
-        if (failed.isProbe && isUnavailable) {
-            queue.interruptedProbes = (queue.interruptedProbes + 1) % (2 * INTERRUPTED_PROBES);
-            queue.nextProbe = queue.interruptedProbes >= INTERRUPTED_PROBES ? failed : null;
-        } else if (failed.isProbe || isUnavailable) {
-            queue.interruptedProbes = 0;
-        }
-    }
-
-    private void deadLetter(Delivery<T> delivery) {
-        FailureModel.History history = delivery.history;
-        if (!history.isSuspect()) {
-            stalls.onUnprovenDeadLetter(describe(delivery));
-        }
-        finish(delivery);
-        owner.onDeadLetter(
-                delivery.record,
-                history.isDeclined() || history.failures() == 1
-                        ? history.cause()
-                        : "failed after " + history.failures() + " attempts: " + history.cause());
-    }
-
-    /** Makes a dead letter of a key's oldest record to make room, although it may be valid. */
-    private void evictHead(KeyQueue<T> queue) {
-        unschedule(queue);
-        queue.nextProbe = null;
-        deadLetter(queue.waiting.pollFirstEntry().getValue());
-        resume(queue);
-    }
-
-    /** One eviction per attempt cannot keep up with the source if each attempt times out. */
-    private void evictBehindHangingAttempt(KeyQueue<T> queue, long now) {
-        if (!queue.hasHung || queue.inFlight == 0 || now - queue.lastSentNanos < HANG_NANOS) {
-            return;
-        }
-        while (!queue.waiting.isEmpty() && mustEvict(queue, now)) {
-            Delivery<T> oldest = queue.waiting.pollFirstEntry().getValue();
-            if (oldest == queue.acceptedProbe) {
-                queue.acceptedProbe = null;
-            }
-            finish(oldest);
-            owner.onDeadLetter(oldest.record, "waited behind a failed record: " + stuck.get(queue));
-            if (stuckRecords <= owner.maxWaitingRecords()) {
-                return; // the buffer stays full until the dead letter is stored
+    /** Makes dead letters of the records that are being retried, and returns their number. */
+    int skip() {
+        int count = 0;
+        for (KeyQueue<T> queue : List.copyOf(stuck)) {
+            Delivery<T> oldest = queue.oldest;
+            if (oldest != null && oldest.failure != null) {
+                deadLetter(oldest, "skipped by an operator: " + oldest.failure.cause());
+                advance(queue, clock.getAsLong());
+                count++;
             }
         }
-    }
-
-    private void finish(Delivery<T> delivery) {
-        unfinished.remove(delivery);
-        stuckRecords -= isStuck(delivery.queue) ? 1 : 0;
-    }
-
-    /** Decides what a key does next, after one of its attempts has ended. */
-    private void advance(KeyQueue<T> queue, long now) {
-        Delivery<T> accepted = queue.acceptedProbe;
-        if (accepted != null && queue.inFlight == 0 && queue.head() == accepted) {
-            queue.acceptedProbe = null;
-            queue.faultyRecords = 0;
-            queue.waiting.remove(accepted.sequence);
-            finish(accepted);
-            stalls.onSuccess(queue.key.topic());
-            unstick(queue);
-            owner.onDelivered(accepted.record);
-        }
-        if (queue.size() == 0) {
-            unstick(queue);
-            queues.remove(queue.key);
-        } else if (queue.isHalted && queue.inFlight == 0) {
-            Delivery<T> head = queue.head();
-            if (head.history.kind() == null) {
-                resume(queue);
-            } else {
-                if (mustEvict(queue, now)) {
-                    nextReviewNanos = now; // which evicts from the oldest stuck key first
-                }
-                boolean isDue = model.needsAttempt(head.history, isUrgent(head));
-                schedule(queue, isDue ? now : now + model.retryDelayNanos(head.history));
-            }
-        }
-        markIfReady(queue);
-    }
-
-    /** Looks for a record that succeeds: behind the oldest of the key, and beyond the window. */
-    private void probeIfDue(Delivery<T> failed, long now) {
-        KeyQueue<T> queue = failed.queue;
-        FailureModel.History head = queue.head().history;
-        if (!failed.history.mayBeAtFault()
-                || !head.mayBeAtFault()
-                || queue.head() == queue.acceptedProbe
-                || model.needsAttempt(head, false)) {
-            return;
-        }
-        ProbeRounds.Timing timing =
-                model.probeTiming(head, now - queue.stuckSinceNanos, owner.isQueueFilling());
-        Delivery<T> probe = queue.firstUntried();
-        if (isUsedUp() && owner.canLookAhead()) {
-            ProbeRounds.Timing ahead = head.isDeclined() ? LOOK_AHEAD : timing;
-            if (ahead != null && lookAhead.tryStart(ahead, now)) {
-                refusedTopic = head.kind() == Kind.REFUSED ? queue.key.topic() : null;
-            }
-        }
-        if (timing == null || queue.acceptedProbe != null || !mayOvertake(queue, now)) {
-            return;
-        }
-        if (!failed.isProbe && queue.waiting.size() > 1 && probes.tryStart(timing, now)) {
-            queue.nextProbe = probe != null ? probe : queue.nextRepeatedProbe();
-        } else if (probes.isRunning(now)) {
-            queue.nextProbe = probe;
-        }
-        if (queue.nextProbe != null) {
-            resume(queue);
-        }
-    }
-
-    /** Other keys give the same evidence without risking the order, so they get time to do so. */
-    private boolean mayOvertake(KeyQueue<T> queue, long now) {
-        return queue.head().history.kind() == Kind.REJECTED
-                || isUrgent(queue.head())
-                || now - queue.stuckSinceNanos >= OVERTAKE_DELAY_NANOS;
+        return count;
     }
 
     /**
-     * Without a look-ahead, only room for new records can reveal the end of a run of bad ones. The
-     * room doubles each time if they were rejected. Other errors more likely come from an outage.
+     * Removes and returns the selected records, and forgets for how long keys have failed. The
+     * owner must still end their attempts in flight.
      */
-    private void makeRoom(long now) {
-        int left = roomToMake;
-        for (KeyQueue<T> queue : List.copyOf(stuck.keySet())) {
-            if (left == 0
-                    || !queue.isScheduled
-                    || queue.firstUntried() != null
-                    || queue.acceptedProbe != null) {
-                continue;
+    public List<T> withdraw(Predicate<T> isSelected) {
+        List<Delivery<T>> selected =
+                unfinished.stream().filter(it -> isSelected.test(it.record)).toList();
+        for (Delivery<T> delivery : selected) {
+            finish(delivery);
+            delivery.queue.failedNanos = 0;
+            advance(delivery.queue, clock.getAsLong());
+        }
+        failureTimes.clear();
+        return selected.stream().map(Delivery::record).toList();
+    }
+
+    private void deadLetter(Delivery<T> delivery, String cause) {
+        stats.lastDeadLetter = describe(delivery, cause);
+        finish(delivery);
+        owner.onDeadLetter(delivery.record, cause);
+    }
+
+    private void finish(Delivery<T> delivery) {
+        KeyQueue<T> queue = delivery.queue;
+        if (queue.state == State.BACKING_OFF && queue.oldest == delivery) {
+            backingOff.remove(queue); // the next record need not wait for this one's retry
+            queue.state = State.HALTED;
+        }
+        delivery.isFinished = true;
+        unfinished.remove(delivery);
+        queue.remove(delivery);
+        stuckRecords -= queue.failure == null ? 0 : 1;
+        // After a retry, the pipeline grows by one with each finished record.
+        queue.maxInFlight = Math.min(maxInFlightPerKey, queue.maxInFlight + 1);
+    }
+
+    /** Decides what a key does next, after an attempt has ended or a record has left. */
+    private void advance(KeyQueue<T> queue, long now) {
+        Delivery<T> oldest = queue.oldest;
+        if (oldest == null) {
+            unstick(queue);
+        }
+        if (oldest == null && queue.inFlight == 0) {
+            queues.remove(queue.key);
+            rememberFailedTime(queue);
+        } else if (oldest != null && queue.inFlight == 0 && queue.state == State.HALTED) {
+            if (oldest.failure == null) {
+                queue.resume();
+            } else {
+                queue.state = State.BACKING_OFF;
+                queue.retryAtNanos = now + backoffNanos(oldest, oldest.failure);
+                backingOff.add(queue);
+                nextReviewNanos = mustEvict(queue, now) ? now : nextReviewNanos;
             }
-            int before = left;
-            while (left > 0
-                    && !queue.waiting.isEmpty()
-                    && model.mayMakeRoom(queue.head().history)) {
-                boolean isRejected = queue.head().history.kind() == Kind.REJECTED;
-                left = isRejected ? left - 1 : 0;
-                roomToMake += isRejected ? 1 : 0;
-                evictHead(queue);
-            }
-            if (left < before) {
-                lookAhead.tryStart(MAKE_ROOM, now);
-                advance(queue, now);
-            }
+        }
+        enqueueIfReady(queue);
+        if (stuck.isEmpty() && stall != dropped) {
+            stall = dropped; // the owner of an empty window does not poll
         }
     }
 
-    /** Returns whether the owner should now try records from beyond the window, one at a time. */
-    public boolean isLookingAhead() {
-        long now = clock.getAsLong();
-        return lookAhead.isRunning(now) && pacer.hasSlot() && pacer.delayNanos(now) == 0;
-    }
-
-    /** Returns whether a record beyond the window could show more than those within it. */
-    public ProbeAdvice adviseProbe(OrderingKey key) {
-        KeyQueue<T> queue = queues.get(key);
-        if (key.topic().equals(refusedTopic)) {
-            return ProbeAdvice.SKIP;
+    private long backoffNanos(Delivery<T> delivery, Failure failure) {
+        if (!failure.delay().isZero()) {
+            long requested = TimeUnit.NANOSECONDS.convert(failure.delay());
+            return Math.clamp(requested, MIN_REQUESTED_DELAY_NANOS, MAX_REQUESTED_DELAY_NANOS);
         }
-        if (queue != null && queue.inFlight > 0) {
-            return ProbeAdvice.WAIT;
+        long half = policy.backoff().delayNanos(delivery.failures) / 2;
+        long delay = half + jitter.nextLong(half + 1);
+        // The last attempt is made when the time is up, and not up to one backoff later.
+        return failure.kind() == Kind.FAILED
+                ? Math.min(delay, timeoutNanos - delivery.queue.failedNanos)
+                : delay;
+    }
+
+    private void rememberFailedTime(KeyQueue<T> queue) {
+        if (queue.failedNanos > 0) {
+            failureTimes.put(queue.key, queue.failedNanos);
         }
-        if (queue != null
-                && (queue.firstUntried() != null || !queue.head().history.mayBeAtFault())) {
-            return queue.head().history.kind() == Kind.REJECTED
-                    ? ProbeAdvice.WAIT
-                    : ProbeAdvice.SKIP;
+    }
+
+    private void unstick(KeyQueue<T> queue) {
+        if (queue.failure != null) {
+            queue.failure = null;
+            stuck.remove(queue);
+            stuckRecords -= queue.size;
         }
-        pacer.charge(clock.getAsLong());
-        return ProbeAdvice.SEND;
     }
 
-    /** Ends the current look-ahead, because the destination is away or no record is left. */
-    public void endLookAhead() {
-        lookAhead.end(clock.getAsLong());
+    private void enqueueIfReady(KeyQueue<T> queue) {
+        if (!queue.isEnqueued && queue.canSend()) {
+            queue.isEnqueued = true;
+            ready.add(queue);
+        }
     }
 
-    /** Records the success of a probe that is the given number of records beyond the window. */
-    public void onLookAheadSucceeded(long distance) {
-        model.onSuccessAfterRun(unfinished.size() + distance);
-        endLookAhead();
-    }
-
-    /** Applies what other keys have shown since each stuck key was scheduled. */
     private void review(long now) {
         // The interval grows with the work, which bounds the CPU time of a long outage.
         nextReviewNanos = now + REVIEW_NANOS * (1 + stuck.size() / 1000);
-        for (KeyQueue<T> queue : List.copyOf(stuck.keySet())) {
-            if (!queue.isScheduled) {
-                evictBehindHangingAttempt(queue, now);
-                continue;
-            }
-            Delivery<T> head = queue.head();
-            if (mustEvict(queue, now)) {
-                evictHead(queue);
-                advance(queue, now);
-            } else if (queue.retryAtNanos - now > 0
-                    && (model.needsAttempt(head.history, isUrgent(head))
-                            || hasNewProbe(queue, now))) {
-                schedule(queue, now);
-            }
+        if (!stuck.isEmpty() && owner.maxWaitingRecords() > 0) {
+            List.copyOf(stuck).forEach(queue -> evict(queue, now));
         }
-        if (!stuck.isEmpty()
-                && now - lastSuccessNanos >= MAKE_ROOM.interval().toNanos()
-                && now - stuckSinceNanos >= MAKE_ROOM.interval().toNanos()
-                && lookAhead.isDue(now)
-                && isUsedUp()
-                && owner.mayMakeRoom()) {
-            makeRoom(now);
-        }
-        updateStall(now);
+        stall = stuck.isEmpty() ? dropped : describeStall(now);
     }
 
-    private boolean hasNewProbe(KeyQueue<T> queue, long now) {
-        return queue.acceptedProbe == null
-                && queue.nextProbe == null
-                && probes.isDue(now)
-                && mayOvertake(queue, now)
-                && queue.firstUntried() != null
-                && model.probeTiming(
-                                queue.head().history,
-                                now - queue.stuckSinceNanos,
-                                owner.isQueueFilling())
-                        != null;
+    /** Makes dead letters of a key's waiting records if the source would otherwise drop others. */
+    private void evict(KeyQueue<T> queue, long now) {
+        Delivery<T> oldest = queue.oldest;
+        Failure failure = queue.failure;
+        if (oldest == null || failure == null || !mustEvict(queue, now)) {
+            return;
+        }
+        String cause = "evicted, because the broker cannot wait: " + failure.cause();
+        if (queue.state == State.BACKING_OFF) {
+            deadLetter(oldest, cause);
+            advance(queue, now);
+        } else if (failure.effect() == Effect.TIMED_OUT
+                && queue.inFlight > 0
+                && now - queue.countedUntilNanos >= EVICTION_DELAY_NANOS) {
+            // One eviction per attempt cannot keep up with the source if each attempt times out.
+            long excess = Math.max(1, stuckRecords - owner.maxWaitingRecords());
+            for (; excess > 0 && queue.unsent != null; excess--) {
+                deadLetter(queue.unsent, cause);
+            }
+            advance(queue, now);
+        }
     }
 
-    /** Returns whether further waiting would make the source drop records. */
     private boolean mustEvict(KeyQueue<T> queue, long now) {
-        int limit = owner.maxWaitingRecords();
-        return limit > 0
+        Failure failure = queue.failure;
+        int limit = failure == null ? 0 : owner.maxWaitingRecords();
+        return failure != null
+                && limit > 0
                 && !isStopping
                 && (stuckRecords > limit || isUsedUp())
-                && now - stuckSinceNanos >= SOURCE_GRACE_NANOS
-                && queue.head().history.kind() != Kind.THROTTLED;
+                && now - stuckSinceNanos >= EVICTION_DELAY_NANOS
+                && !(failure.kind() == Kind.UNAVAILABLE && failure.effect() == Effect.NONE)
+                && owner.hasRoomForDeadLetters();
     }
 
     /** Returns whether stuck records have brought the whole mapping to a stop. */
@@ -692,72 +524,35 @@ public final class DeliveryWindow<T> {
         return stuckRecords == unfinished.size() && isFull();
     }
 
-    private boolean isUrgent(Delivery<T> delivery) {
-        return delivery.queue.acceptedProbe != null
-                || owner.isPinningQueue(delivery.record)
-                || (stuckRecords == unfinished.size() && (isFull() || owner.isQueueFilling()));
-    }
-
-    private boolean isStuck(KeyQueue<T> queue) {
-        return !stuck.isEmpty() && stuck.containsKey(queue);
-    }
-
-    private void unstick(KeyQueue<T> queue) {
-        if (isStuck(queue)) {
-            stuck.remove(queue);
-            stuckRecords -= queue.size();
-        }
-        if (stall != null && stuck.isEmpty()) {
-            updateStall(clock.getAsLong());
-        }
-    }
-
-    private void resume(KeyQueue<T> queue) {
-        queue.isHalted = false;
-        queue.maxInFlight = 1;
-    }
-
-    private void schedule(KeyQueue<T> queue, long nanos) {
-        unschedule(queue);
-        queue.retryAtNanos = nanos;
-        queue.isScheduled = true;
-        schedule.add(queue);
-    }
-
-    private void unschedule(KeyQueue<T> queue) {
-        schedule.remove(queue);
-        queue.isScheduled = false;
-    }
-
-    private void markIfReady(KeyQueue<T> queue) {
-        if (!queue.isReady && queue.canSend()) {
-            queue.isReady = true;
-            ready.add(queue);
-        }
-    }
-
-    private String describe(Delivery<T> delivery) {
+    private String describe(Delivery<T> delivery, String cause) {
         String destination = owner.destinationOf(delivery.record);
-        String cause = delivery.history.cause();
         // A short name can be the start of another word, as in "topic authorization failed".
         boolean isNamed =
-                destination.isEmpty()
-                        || cause.endsWith(destination)
+                cause.endsWith(destination)
                         || cause.contains(destination + " ")
                         || cause.contains(destination + ":");
-        return isNamed ? cause : destination + ": " + cause;
+        String key = delivery.queue.key.describeKey();
+        return (key.isEmpty() ? "" : "key " + key + ": ")
+                + (isNamed ? cause : destination + ": " + cause);
     }
 
-    private void updateStall(long now) {
-        Map.Entry<KeyQueue<T>, String> oldest = stuck.firstEntry();
-        if (oldest == null) {
-            stall = stalls.describeDiscarded(now);
-            return;
-        }
+    private @Nullable Stall describeStall(long now) {
+        KeyQueue<T> oldest = stuck.getFirst();
         // Evictions keep the keys of a source that cannot wait young, however long it is stuck.
-        long since =
-                owner.maxWaitingRecords() > 0 ? stuckSinceNanos : oldest.getKey().stuckSinceNanos;
-        stall = stalls.describe(oldest.getValue(), now - since, isUsedUp(), now);
+        long since = owner.maxWaitingRecords() > 0 ? stuckSinceNanos : oldest.stuckSinceNanos;
+        // Without any success, as after an edit that did not help, nothing suggests that data
+        // flows.
+        if (hasSucceeded && now - since < STALL_NANOS) {
+            return dropped;
+        }
+        String cause = Objects.requireNonNull(oldest.failure).cause();
+        if (isUsedUp()) {
+            return new Stall(cause + "; the window is used up, so all later records wait", false);
+        }
+        return new Stall(
+                cause,
+                hasSucceeded
+                        && (failingSinceNanos == null || now - failingSinceNanos < STALL_NANOS));
     }
 
     /** Returns what is not being delivered, or {@code null} if data flows. Thread-safe. */
@@ -774,12 +569,11 @@ public final class DeliveryWindow<T> {
         return !ready.isEmpty();
     }
 
-    /** Returns whether the last result of any key was a failure. */
     public boolean hasStuckRecords() {
         return !stuck.isEmpty();
     }
 
-    /** Ends retries, probes and evictions, because the mapping is stopping. */
+    /** Ends retries and evictions, because the mapping is stopping. */
     public void stopRetries() {
         isStopping = true;
     }
@@ -787,7 +581,14 @@ public final class DeliveryWindow<T> {
     /** Returns the unfinished records and releases them. The window must not be used afterwards. */
     public List<T> close() {
         List<T> records = unfinished.stream().map(Delivery::record).toList();
-        queues.values().forEach(queue -> queue.waiting.clear());
+        // A connector may keep the callback of an attempt, which must not retain other records.
+        unfinished.forEach(delivery -> delivery.queue.remove(delivery));
+        for (KeyQueue<T> queue : queues.values()) {
+            if (queue.inFlight == 0) {
+                countFailedTime(queue, clock.getAsLong());
+            }
+            rememberFailedTime(queue);
+        }
         unfinished.clear();
         queues.clear();
         pacer.clear();

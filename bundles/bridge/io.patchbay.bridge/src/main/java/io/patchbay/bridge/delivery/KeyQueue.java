@@ -1,91 +1,98 @@
 package io.patchbay.bridge.delivery;
 
+import io.patchbay.api.bridge.SendResult.Failure;
+
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
-import java.util.TreeMap;
-
-/** The unfinished records of one {@link OrderingKey}. Confined to the window's thread. */
+/**
+ * The unfinished records of one {@link OrderingKey}, as a linked list in their order, and the time
+ * for which the key has failed. Confined to the window's thread.
+ */
 final class KeyQueue<T> {
+    enum State {
+        /** The records before {@link #unsent} are in flight, and it may follow. */
+        SENDING,
+
+        /** An attempt has not succeeded. The key waits for the results of its other attempts. */
+        HALTED,
+
+        /** Nothing is in flight, and the oldest record is retried at {@link #retryAtNanos}. */
+        BACKING_OFF
+    }
+
     final OrderingKey key;
 
     /** Unique within the window; breaks ties in the retry schedule. */
     final long id;
 
-    /** The records that are not in flight, by sequence number. */
-    final TreeMap<Long, Delivery<T>> waiting = new TreeMap<>();
-
+    volatile State state = State.SENDING;
+    @Nullable Delivery<T> oldest;
+    private @Nullable Delivery<T> newest;
+    @Nullable Delivery<T> unsent;
+    int size;
     int inFlight;
     int maxInFlight;
 
-    /** Set by a failure, and cleared when the next attempt is due. */
-    volatile boolean isHalted;
+    /** Whether the window has this key in its queue of those that may send. */
+    boolean isEnqueued;
 
-    boolean isReady;
-    boolean isScheduled;
     long retryAtNanos;
+
+    /** The last failure since the key's last success, described for operators. */
+    @Nullable Failure failure;
+
     long stuckSinceNanos;
-    long lastSentNanos;
 
-    /** Whether the last failure was a long timeout that overload does not explain. */
-    boolean hasHung;
+    /** The time for which the key has failed since its last success, without outages. */
+    long failedNanos;
 
-    /** The records in a row that were found to be at fault without having been rejected. */
-    int faultyRecords;
+    /** The time up to which {@link #failedNanos} has been counted. */
+    long countedUntilNanos;
 
-    /**
-     * The probes in a row that found the destination unavailable, although the oldest record had
-     * not.
-     */
-    int interruptedProbes;
-
-    /** The record to send instead of the oldest one, if any. */
-    @Nullable Delivery<T> nextProbe;
-
-    /**
-     * A probe that the destination has accepted. It is finished if all earlier records become dead
-     * letters. Otherwise it is sent again, so that the key ends up with its latest value.
-     */
-    @Nullable Delivery<T> acceptedProbe;
-
-    /** The highest sequence number of a record that has failed for what may be its own fault. */
-    long triedSequence = -1;
-
-    private long repeatedProbeSequence = -1;
-
-    KeyQueue(OrderingKey key, long id, int maxInFlight) {
+    KeyQueue(OrderingKey key, long id, int maxInFlight, long failedNanos) {
         this.key = key;
         this.id = id;
         this.maxInFlight = maxInFlight;
-    }
-
-    int size() {
-        return waiting.size() + inFlight;
-    }
-
-    /** Returns the oldest waiting record, which must exist. */
-    Delivery<T> head() {
-        return waiting.firstEntry().getValue();
+        this.failedNanos = failedNanos;
     }
 
     boolean canSend() {
-        return !isHalted && inFlight < maxInFlight && !waiting.isEmpty();
+        return state == State.SENDING && inFlight < maxInFlight && unsent != null;
     }
 
-    /** Returns the first record after all that have failed, if any. */
-    @Nullable Delivery<T> firstUntried() {
-        return after(triedSequence);
+    /** Continues with the oldest record, one at a time at first. Nothing must be in flight. */
+    void resume() {
+        unsent = oldest;
+        maxInFlight = 1;
+        state = State.SENDING;
     }
 
-    /** Returns the records behind the oldest in turn, since they may have failed in an outage. */
-    @Nullable Delivery<T> nextRepeatedProbe() {
-        Delivery<T> next = after(Math.max(repeatedProbeSequence, head().sequence));
-        repeatedProbeSequence = next == null ? -1 : next.sequence;
-        return next;
+    void add(Delivery<T> delivery) {
+        delivery.previous = newest;
+        if (newest == null) {
+            oldest = delivery;
+        } else {
+            newest.next = delivery;
+        }
+        newest = delivery;
+        unsent = unsent == null ? delivery : unsent;
+        size++;
     }
 
-    private @Nullable Delivery<T> after(long sequence) {
-        Map.Entry<Long, Delivery<T>> entry = waiting.higherEntry(sequence);
-        return entry == null ? null : entry.getValue();
+    void remove(Delivery<T> delivery) {
+        unsent = unsent == delivery ? delivery.next : unsent;
+        if (delivery.previous == null) {
+            oldest = delivery.next;
+        } else {
+            delivery.previous.next = delivery.next;
+        }
+        if (delivery.next == null) {
+            newest = delivery.previous;
+        } else {
+            delivery.next.previous = delivery.previous;
+        }
+        delivery.previous = null;
+        delivery.next = null;
+        size--;
     }
 }

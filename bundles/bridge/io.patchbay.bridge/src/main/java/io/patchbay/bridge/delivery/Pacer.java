@@ -122,20 +122,19 @@ final class Pacer {
     }
 
     /**
-     * Returns whether an attempt has spent more than a tenth of its timeout behind earlier ones,
-     * and lowers the concurrency if so. Must precede {@link #onEnd}.
+     * Lowers the concurrency if an attempt has spent more than a tenth of its timeout behind
+     * earlier ones. Must precede {@link #onEnd}.
      */
-    boolean onTimeout(Delivery<?> delivery, long now) {
+    void onTimeout(Delivery<?> delivery, long now) {
         long duration = now - delivery.sentNanos;
         if (inFlight.getFirst() == delivery
                 && oldestSinceNanos - delivery.sentNanos <= duration / 10) {
-            return false;
+            return;
         }
         if (newestSuccessSentNanos - delivery.sentNanos > 0 && slowestNanos < duration / 10) {
-            return false; // later records pass it quickly, so it hangs instead of waiting in line
+            return; // later records pass it quickly, so it hangs instead of waiting in line
         }
         observedTimeoutNanos = duration;
         concurrency = Math.max(1, Math.min(concurrency, MAX_OVERLOADED_CONCURRENCY) / 2);
-        return true;
     }
 }

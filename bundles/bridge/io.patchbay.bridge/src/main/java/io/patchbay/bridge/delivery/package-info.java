@@ -1,6 +1,6 @@
 /**
- * Decides when a record is sent and what its failure means, for both directions and without I/O.
- * Start with {@link io.patchbay.bridge.delivery.FailureModel}.
+ * Decides when a record is sent and what its failure means, for both directions. Start with {@link
+ * io.patchbay.bridge.delivery.DeliveryWindow}.
  */
 @NullMarked
 package io.patchbay.bridge.delivery;

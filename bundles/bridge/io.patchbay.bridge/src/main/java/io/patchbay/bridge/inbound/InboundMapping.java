@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -110,7 +111,15 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
      * new owner.
      */
     private void onAssignmentChanged() {
-        if (!assignedShards().containsAll(activeShards)) {
+        List<Integer> assigned = assignedShards();
+        List<Integer> shards = activeShards;
+        if (!assigned.containsAll(shards)) {
+            List<InboundPublisher> publishers = activePublishers;
+            for (int i = 0; i < Math.min(shards.size(), publishers.size()); i++) {
+                if (!assigned.contains(shards.get(i))) {
+                    publishers.get(i).onShardMoved();
+                }
+            }
             closePublishers();
         }
         wake();
@@ -162,13 +171,8 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     }
 
     final InboundPublisher newPublisher(InboundConverter converter, RealmSessionTracker tracker) {
-        return new InboundPublisher(
-                converter,
-                tracker,
-                spec().delivery(),
-                stats,
-                deadLetters,
-                context.isRoutingReady());
+        return new InboundPublisher(converter, tracker, deliveryContext(), context.isRoutingReady())
+                .start();
     }
 
     /** Consumes the assigned shards until the assignment changes or the link closes. */
@@ -180,6 +184,9 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
             throws Exception {
         List<Integer> shards = assignedShards();
         hasRevokedShards = false;
+        if (!shards.equals(activeShards)) {
+            failureTimes.clear();
+        }
         activeShards = shards;
         LinkSpec linkSpec = link.spec();
         if (linkSpec == null) {
@@ -314,6 +321,11 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
     }
 
     @Override
+    protected Stream<CompletableFuture<Integer>> requestSkips() {
+        return activePublishers.stream().map(InboundPublisher::skip);
+    }
+
+    @Override
     protected String partialInputError() {
         return Stream.concat(
                         activeSources.stream().flatMap(source -> source.partialError().stream()),
@@ -350,18 +362,19 @@ public sealed class InboundMapping extends RunningMapping permits SourceRelease 
             return 0;
         }
         List<InboundPublisher> publishers = activePublishers;
-        if (!publishers.isEmpty()) {
+        if (!publishers.isEmpty() && deadLetters.hasRoomAfter(0)) {
             return replay(selectedIds, publishers.getFirst());
         }
         SupervisedConnection connection = link.connection();
         if (connection == null || !canUseLink()) {
             throw new IOException("the mapping is paused, or its link is not open");
         }
-        // Dead letters stay on their node when its shards move to another one.
+        // The shards have moved to another node, or wait for room for dead letters.
         try (var scope = context.converters().newScope(() -> !canUseLink())) {
             var converter = new InboundConverter(spec(), conversionContext(connection, scope));
             try (RealmSessionTracker tracker = newSessionTracker(converter);
                     InboundPublisher publisher = newPublisher(converter, tracker)) {
+                publisher.setReplayOnly();
                 return replay(selectedIds, publisher);
             }
         } catch (InvalidExpressionException | ConfigException | ConnectorException e) {

@@ -8,12 +8,13 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
+import io.patchbay.bridge.delivery.DeadLetterBatch;
 import io.patchbay.bridge.delivery.Delivery;
+import io.patchbay.bridge.delivery.DeliveryContext;
 import io.patchbay.bridge.delivery.DeliveryWindow;
 import io.patchbay.bridge.delivery.OrderingKey;
 import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
-import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.ConversionMemory;
 import io.patchbay.bridge.support.DeliveryPolicy;
@@ -31,14 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +48,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -88,7 +91,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private final RealmSessionTracker sessionTracker;
     private final DeliveryPolicy policy;
     private final MappingStats stats;
-    private final DeadLetterQueue deadLetters;
+    private final DeadLetterBatch deadLetters;
+    private final LongSupplier clock;
     private final BooleanSupplier isRoutingReady;
     private final SerialTask task = new SerialTask("bridge-publisher", this::step);
     private final InboundBuffer buffer = new InboundBuffer();
@@ -97,6 +101,10 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     private volatile boolean hasFailed;
     private volatile boolean hasEnded;
+    private volatile boolean hasWithdrawals;
+    private volatile boolean hasLostShard;
+
+    private volatile boolean isReplayOnly;
     private volatile long closedAtNanos;
     private volatile String pauseCause = "";
     private volatile long lastResultNanos;
@@ -106,11 +114,11 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     // The remaining fields are confined to the task.
     private final DeliveryWindow<PendingRecord> window;
-    private final List<PendingRecord> unstoredDeadLetters = new ArrayList<>();
+    private final Set<PendingRecord> unstoredDeadLetters = new HashSet<>();
     private final BufferAccount requestMemory =
             new BufferAccount("the requests of an inbound mapping");
     private long nextSequence;
-    private long resumeAtNanos = System.nanoTime();
+    private long resumeAtNanos;
     private int consecutivePauses;
 
     private record Completion(Delivery<PendingRecord> delivery, @Nullable Throwable failure) {}
@@ -118,7 +126,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private final class WindowOwner implements DeliveryWindow.Owner<PendingRecord> {
         @Override
         public void onDelivered(PendingRecord pending) {
-            stats.deliveryDurations.record(System.nanoTime() - pending.arrivalNanos);
+            stats.deliveryDurations.record(clock.getAsLong() - pending.arrivalNanos);
             stats.delivered.increment();
             complete(pending);
         }
@@ -150,8 +158,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         }
 
         @Override
-        public boolean mayMakeRoom() {
-            return !deadLetters.isHalfFull();
+        public boolean hasRoomForDeadLetters() {
+            return isReplayOnly || deadLetters.hasRoom();
         }
 
         @Override
@@ -165,25 +173,32 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         }
     }
 
-    /** Creates a publisher and starts its task, which runs until the publisher is closed. */
+    /** Creates a publisher without starting it. */
     InboundPublisher(
             InboundConverter converter,
             RealmSessionTracker sessionTracker,
-            DeliveryPolicy policy,
-            MappingStats stats,
-            DeadLetterQueue deadLetters,
+            DeliveryContext context,
             BooleanSupplier isRoutingReady) {
         this.converter = converter;
         this.sessionTracker = sessionTracker;
-        this.policy = policy;
-        this.stats = stats;
-        this.deadLetters = deadLetters;
+        this.policy = context.policy();
+        this.stats = context.stats();
+        this.clock = context.clock();
+        this.deadLetters = new DeadLetterBatch(context, false);
         this.isRoutingReady = isRoutingReady;
-        this.window =
-                new DeliveryWindow<>(
-                        new WindowOwner(), policy, !converter.isCall(), stats, System::nanoTime);
-        window.distrustIfBlockedBefore(deadLetters.size());
+        this.window = new DeliveryWindow<>(new WindowOwner(), context, !converter.isCall());
+        this.resumeAtNanos = clock.getAsLong();
+    }
+
+    /** Starts the task, which runs until the publisher is closed. */
+    InboundPublisher start() {
         task.start();
+        return this;
+    }
+
+    /** Lets the publisher send while the dead letters are full, which only a replay can change. */
+    void setReplayOnly() {
+        isReplayOnly = true;
     }
 
     /** Sets the source to apply back-pressure to. It may already have delivered records. */
@@ -194,15 +209,31 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     @Override
     public CompletionStage<Void> accept(BridgeRecord record) {
-        return submit(new PendingRecord(record, false));
+        return submit(new PendingRecord(record, false, clock.getAsLong()));
     }
 
     @Override
     public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
-        var pending = new PendingRecord(record, false);
+        var pending = new PendingRecord(record, false, clock.getAsLong());
         pending.deadLetterCause = cause;
         pending.isUnreadable = record.payload() == null;
         return submit(pending);
+    }
+
+    @Override
+    public void withdraw(Collection<? extends CompletionStage<Void>> records) {
+        // A failed stage stops further attempts at once. The task then frees the records.
+        IOException cause = new IOException("the record was withdrawn");
+        records.forEach(record -> record.toCompletableFuture().completeExceptionally(cause));
+        hasWithdrawals = !buffer.isClosed();
+        task.wake();
+    }
+
+    /** See {@link DeadLetterBatch#requestSkip}. */
+    CompletableFuture<Integer> skip() {
+        CompletableFuture<Integer> count = deadLetters.requestSkip();
+        task.wake();
+        return count;
     }
 
     @Override
@@ -219,7 +250,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     /** Stores an intact record as a dead letter. */
     CompletionStage<Void> reject(BridgeRecord record, String cause) {
-        var pending = new PendingRecord(record, false);
+        var pending = new PendingRecord(record, false, clock.getAsLong());
         pending.deadLetterCause = cause;
         return submit(pending);
     }
@@ -241,7 +272,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             return CompletableFuture.failedStage(
                     new IOException("cannot replay: the mapping is not ready"));
         }
-        return submit(new PendingRecord(record, true))
+        return submit(new PendingRecord(record, true, clock.getAsLong()))
                 .orTimeout(REPLAY_TIMEOUT_S, TimeUnit.SECONDS);
     }
 
@@ -280,7 +311,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         return stall != null ? stall.description() : pauseCause;
     }
 
-    private long step() {
+    /** Does the work that is due; see {@link SerialTask}. */
+    long step() {
         try {
             if (!isFinished()) {
                 return publish();
@@ -301,8 +333,16 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (buffer.isClosed()) {
             window.stopRetries();
         }
-        boolean isBusy = processCompletions() | sendBatch();
-        storeDeadLetters();
+        if (hasWithdrawals) {
+            removeWithdrawn();
+        }
+        boolean isBusy = processCompletions();
+        deadLetters.skipIfRequested(window);
+        isBusy |= sendBatch();
+        deadLetters.commit();
+        if (buffer.count() == 0) {
+            resume(); // the record that caused the pause may have been skipped or withdrawn
+        }
         if (window.hasStuckRecords()) {
             buffer.resumeIfBelowLimit(); // they may keep it more than half full indefinitely
         }
@@ -313,11 +353,19 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                         ? 0
                         : System.currentTimeMillis()
                                 - TimeUnit.NANOSECONDS.toMillis(
-                                        System.nanoTime() - oldest.arrivalNanos);
+                                        clock.getAsLong() - oldest.arrivalNanos);
         if (isBusy && window.inFlight() >= LINGER_THRESHOLD) {
             LockSupport.parkNanos(this, LINGER_NANOS);
         }
         return isBusy ? 0 : idleNanos();
+    }
+
+    private void removeWithdrawn() {
+        hasWithdrawals = false;
+        var withdrawn = new ArrayList<>(window.withdraw(pending -> pending.done.isDone()));
+        arrivals.removeIf(pending -> pending.done.isDone() && withdrawn.add(pending));
+        IOException cause = stopped();
+        withdrawn.forEach(pending -> giveBack(pending, cause));
     }
 
     /** Returns whether the publisher is closed and has no further result to wait for. */
@@ -325,14 +373,18 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (!buffer.isClosed()) {
             return false;
         }
-        boolean canContinue = mayPublish() && (canTakeArrival() || window.hasReadyRecords());
+        boolean canContinue =
+                mayPublish()
+                        && deadLetters.hasRoom()
+                        && (canTakeArrival() || window.hasReadyRecords());
         return (window.inFlight() == 0 && !canContinue)
-                || System.nanoTime() - closedAtNanos >= SETTLE_NANOS;
+                || clock.getAsLong() - closedAtNanos >= SETTLE_NANOS;
     }
 
     private boolean mayPublish() {
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         return now - resumeAtNanos >= 0
+                && !hasLostShard
                 && !(buffer.isClosed() && now - closedAtNanos >= DRAIN_NANOS);
     }
 
@@ -340,7 +392,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (buffer.count() == 0 && !buffer.isClosed() && window.stall() == null) {
             return SerialTask.UNTIL_WOKEN;
         }
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         long nanos = buffer.isClosed() ? POLL_NANOS : IDLE_NANOS;
         if (canSend()) {
             nanos = Math.min(nanos, window.idleNanos());
@@ -352,7 +404,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     }
 
     private boolean canTakeArrival() {
-        return !arrivals.isEmpty() && !window.isFull();
+        return !arrivals.isEmpty() && !window.isFull() && (isReplayOnly || deadLetters.hasRoom());
     }
 
     private boolean canSend() {
@@ -361,6 +413,9 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     /** Sends records that have been waiting, and then new ones. Returns whether there were any. */
     private boolean sendBatch() {
+        if (!pauseCause.isEmpty()) {
+            window.onOutage();
+        }
         int count = 0;
         while (count < MAX_BATCH_SIZE && canSend()) {
             Delivery<PendingRecord> delivery = window.next();
@@ -378,6 +433,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     private void enqueue(PendingRecord pending) {
         if (pending.deadLetterCause != null) {
+            stats.recordError(pending.deadLetterCause);
+            stats.lastDeadLetter = pending.deadLetterCause;
             deadLetter(pending, pending.deadLetterCause);
             return;
         }
@@ -387,33 +444,32 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private void attempt(Delivery<PendingRecord> delivery) {
         if (window.inFlight() == 1) {
             sessionTracker.reopenIfEnded(); // later, a record could overtake those that fail
-            lastResultNanos = System.nanoTime();
+            lastResultNanos = clock.getAsLong();
         }
         Optional<LocalSession> session = sessionTracker.session();
         if (!isRoutingReady.getAsBoolean()) {
             pause("waiting for the router to start", POLL_NANOS);
         } else if (session.isEmpty()) {
             pause("realm " + converter.realm() + " does not exist", POLL_NANOS);
-        } else if (trySend(delivery, session.get())) {
-            resume();
+        } else {
+            trySend(delivery, session.get());
             return;
         }
         window.putBack(delivery);
     }
 
-    /** Returns false if the environment has failed, so that the record must be retried. */
-    private boolean trySend(Delivery<PendingRecord> delivery, LocalSession session) {
+    private void trySend(Delivery<PendingRecord> delivery, LocalSession session) {
         if (delivery.record().done.isDone()) {
             window.remove(delivery);
-            giveBack(delivery.record(), stopped()); // a replay that has timed out
-            return true;
+            giveBack(delivery.record(), stopped()); // withdrawn, or a replay that has timed out
+            return;
         }
         try (var memory = ConversionMemory.inbound()) {
-            return convertAndSend(delivery, session, memory);
+            convertAndSend(delivery, session, memory);
         }
     }
 
-    private boolean convertAndSend(
+    private void convertAndSend(
             Delivery<PendingRecord> delivery, LocalSession session, ConversionMemory memory) {
         PendingRecord pending = delivery.record();
         InboundConverter.Request request;
@@ -422,24 +478,30 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                 request = converter.convert(pending.record, memory);
             }
         } catch (ConversionException | StackOverflowError e) {
-            String cause = ErrorMessages.shorten(Objects.toString(e.getMessage(), TOO_DEEP));
-            fail(delivery, SendResult.rejected(cause));
-            return true;
+            resume();
+            reject(delivery, ErrorMessages.shorten(Objects.toString(e.getMessage(), TOO_DEEP)));
+            return;
         } catch (RuntimeException | LinkageError e) {
-            pauseAfterFailure(ErrorMessages.describe(e));
-            return false;
+            // The other keys would most likely fail too, and each conversion may block.
+            String cause = ErrorMessages.shorten(ErrorMessages.describe(e));
+            pause(cause, policy.backoff().delayNanos(++consecutivePauses));
+            fail(delivery, SendResult.throttled(cause, Duration.ZERO));
+            return;
         }
+        resume();
         if (request == null) {
             window.remove(delivery);
             complete(pending);
         } else if (isTooDeep(request.payload())) {
-            fail(delivery, SendResult.rejected(TOO_DEEP));
-        } else if (mayPublish()) {
-            memory.keepOverdraftUntil(send(delivery, request, session));
+            reject(delivery, TOO_DEEP);
+        } else if (!mayPublish() || pending.done.isDone()) {
+            window.putBack(delivery); // closed or withdrawn during a slow conversion
+        } else if (request.isCall() && !deadLetters.commit()) {
+            // After a crash, a dead letter that was not stored would be sent after this record.
+            window.putBack(delivery);
         } else {
-            return false; // the publisher was closed during a slow conversion
+            memory.keepOverdraftUntil(send(delivery, request, session));
         }
-        return true;
     }
 
     /** Returns whether a serializer would fail to encode the payload inside a message. */
@@ -471,14 +533,18 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         pending.target = request.target();
         pending.requestBytes = request.payload().heapSize() + request.options().heapSize();
         requestMemory.add(pending.requestBytes);
-        CompletionStage<?> result =
-                request.isCall()
-                        ? request.call(session)
-                        : session.publishIf(
-                                () -> !delivery.isKeyHalted() && !hasEnded,
-                                request.target(),
-                                request.options(),
-                                request.payload());
+        CompletionStage<?> result;
+        if (request.isCall()) {
+            pending.call = request.startCall(session);
+            result = request.awaitResult(pending.call);
+        } else {
+            result =
+                    session.publishIf(
+                            () -> !delivery.isKeyHalted() && !hasEnded && !pending.done.isDone(),
+                            request.target(),
+                            request.options(),
+                            request.payload());
+        }
         return result.whenComplete((ignored, failure) -> onResult(delivery, failure));
     }
 
@@ -503,6 +569,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             madeProgress = true;
             Delivery<PendingRecord> delivery = completion.delivery;
             requestMemory.add(-delivery.record().requestBytes);
+            delivery.record().call = null;
             if (completion.failure == null) {
                 window.succeed(delivery);
             } else if (completion.failure instanceof CancellationException) {
@@ -512,64 +579,56 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             }
         }
         if (madeProgress) {
-            lastResultNanos = System.nanoTime();
+            lastResultNanos = clock.getAsLong();
         }
         return madeProgress;
     }
 
+    private void reject(Delivery<PendingRecord> delivery, String cause) {
+        if (delivery.record().isReplay) {
+            fail(delivery, SendResult.invalid(cause));
+        } else {
+            window.reject(delivery, cause);
+        }
+    }
+
     private void fail(Delivery<PendingRecord> delivery, SendResult.Failure failure) {
-        if (!delivery.record().isReplay) {
+        if (!delivery.record().isReplay || delivery.isFinished()) {
             window.fail(delivery, failure);
             return;
         }
         window.remove(delivery);
         giveBack(
                 delivery.record(),
-                switch (failure.kind()) {
-                    case REJECTED, REFUSED -> new ReplayRejectedException(failure.cause());
-                    default -> new IOException(failure.cause());
-                });
+                failure.kind() == SendResult.Kind.INVALID || failure.isRefused()
+                        ? new ReplayRejectedException(failure.cause())
+                        : new IOException(failure.cause()));
     }
 
-    /** Stops sending records of all keys because of a condition that no record has caused. */
+    /** Stops sending records of all keys because of a local failure. */
     private void pause(String cause, long nanos) {
         pauseCause = cause;
-        resumeAtNanos = System.nanoTime() + nanos;
-    }
-
-    private void pauseAfterFailure(String cause) {
-        stats.recordError(cause);
-        stats.retried.increment();
-        pause(cause, policy.backoff().jitteredDelayNanos(++consecutivePauses));
+        resumeAtNanos = clock.getAsLong() + nanos;
     }
 
     private void resume() {
-        if (!pauseCause.isEmpty() && unstoredDeadLetters.isEmpty()) {
+        if (!pauseCause.isEmpty()) {
             pauseCause = "";
             consecutivePauses = 0;
         }
     }
 
     private void deadLetter(PendingRecord pending, String cause) {
-        pending.deadLetterCause = cause;
-        stats.recordError(cause);
+        pending.cancelCall();
         unstoredDeadLetters.add(pending);
-    }
-
-    private void storeDeadLetters() {
-        if (unstoredDeadLetters.isEmpty() || System.nanoTime() - resumeAtNanos < 0) {
-            return;
-        }
-        try {
-            deadLetters.add(unstoredDeadLetters.stream().map(PendingRecord::toDeadLetter).toList());
-        } catch (IOException e) {
-            pauseAfterFailure("failed to write to the dead-letter queue: " + e);
-            return;
-        }
-        stats.failed.add(unstoredDeadLetters.size());
-        unstoredDeadLetters.forEach(this::complete);
-        unstoredDeadLetters.clear();
-        resume();
+        deadLetters.add(
+                pending.memoryBytes,
+                () -> pending.toDeadLetter(cause),
+                () -> {
+                    unstoredDeadLetters.remove(pending);
+                    stats.failed.increment();
+                    complete(pending);
+                });
     }
 
     /** Lets the source acknowledge the record. */
@@ -580,6 +639,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     /** Leaves the record with the broker, or in the dead-letter queue if it was replayed. */
     private void giveBack(PendingRecord pending, IOException cause) {
+        pending.cancelCall();
         stats.returned.increment();
         pending.done.completeExceptionally(cause);
         buffer.remove(pending);
@@ -591,6 +651,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         remaining.addAll(arrivals);
         // A connector may keep this handler after the charges have been released.
         Stream.of(unstoredDeadLetters, arrivals, completions).forEach(Collection::clear);
+        deadLetters.clear();
         requestMemory.add(-requestMemory.bytes());
         IOException cause = stopped();
         remaining.forEach(pending -> giveBack(pending, cause));
@@ -624,9 +685,12 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
 
     /** Returns the reason that no record can be published, or an empty string if there is none. */
     String currentError() {
+        if (!deadLetters.writeError().isEmpty()) {
+            return deadLetters.writeError();
+        }
         if (pauseCause.isEmpty()
                 && isAwaitingResults
-                && System.nanoTime() - lastResultNanos > STALL_NANOS) {
+                && clock.getAsLong() - lastResultNanos > STALL_NANOS) {
             return "waiting for the callee, a subscriber or the queue of an outbound mapping";
         }
         return pauseCause;
@@ -639,10 +703,16 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     @Override
     public synchronized void close() {
         if (!buffer.isClosed()) {
-            closedAtNanos = System.nanoTime();
+            closedAtNanos = clock.getAsLong();
             buffer.close();
             task.wake();
         }
+    }
+
+    /** Like {@link #close}, but starts no further attempt, because the shard has a new owner. */
+    void onShardMoved() {
+        hasLostShard = true;
+        close();
     }
 
     /** If closed, waits for a bounded time until every record is accepted or left to the broker. */

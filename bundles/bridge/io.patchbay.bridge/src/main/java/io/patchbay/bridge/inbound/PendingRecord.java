@@ -1,6 +1,7 @@
 package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.session.LocalSession;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.support.BufferAccount;
@@ -14,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 final class PendingRecord {
     final BridgeRecord record;
     final long memoryBytes;
-    final long arrivalNanos = System.nanoTime();
+    final long arrivalNanos;
     final CompletableFuture<Void> done = new CompletableFuture<>();
 
     /** Whether this is a replayed dead letter, which gets one attempt. */
     final boolean isReplay;
 
-    /** The reason that the record is to become a dead letter, or {@code null}. */
+    /** Why the source has asked for a dead letter, or {@code null}. */
     @Nullable String deadLetterCause;
 
     /** Whether the source could not read the record's content. */
@@ -32,17 +33,27 @@ final class PendingRecord {
     /** The size of the converted request while it is in flight. */
     long requestBytes;
 
-    PendingRecord(BridgeRecord record, boolean isReplay) {
+    /** The call in flight, if there is one. */
+    LocalSession.@Nullable Call call;
+
+    PendingRecord(BridgeRecord record, boolean isReplay, long arrivalNanos) {
+        this.arrivalNanos = arrivalNanos;
         this.record = record;
         this.memoryBytes = BufferAccount.sizeOf(record);
         this.isReplay = isReplay;
     }
 
-    DeadLetter toDeadLetter() {
+    void cancelCall() {
+        if (call != null) {
+            call.cancel();
+        }
+    }
+
+    DeadLetter toDeadLetter(String cause) {
         byte[] content =
                 isUnreadable
                         ? BridgeRecordCodec.writeUnreadable(record)
                         : BridgeRecordCodec.write(record);
-        return DeadLetter.of(String.valueOf(deadLetterCause), content);
+        return DeadLetter.of(cause, content);
     }
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -101,6 +102,11 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
     @Override
     public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
         return publisher.deadLetter(record, cause);
+    }
+
+    @Override
+    public void withdraw(Collection<? extends CompletionStage<Void>> records) {
+        publisher.withdraw(records);
     }
 
     @Override
@@ -262,12 +268,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
         private CompletionStage<Void> call(LocalSession session, InboundConverter.Request request) {
             charge(this, request.payload().heapSize() + request.options().heapSize());
             count(stats.delivered);
-            LocalSession.Call call =
-                    session.startCall(
-                            request.target(),
-                            request.options(),
-                            request.payload(),
-                            (details, part) -> {});
+            LocalSession.Call call = request.startCall(session);
             activeCall = call;
             call.result()
                     .whenComplete(
@@ -351,7 +352,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
                     .thenCompose(
                             result -> {
                                 if (!(result instanceof SendResult.Failure rejected)
-                                        || rejected.kind() != SendResult.Kind.REJECTED) {
+                                        || rejected.kind() != SendResult.Kind.INVALID) {
                                     countReply(result, counter);
                                     return CompletableFuture.completedStage(null);
                                 }

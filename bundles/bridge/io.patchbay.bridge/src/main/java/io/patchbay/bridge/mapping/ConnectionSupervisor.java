@@ -65,7 +65,6 @@ public final class ConnectionSupervisor implements AutoCloseable {
      */
     private volatile int version;
 
-    private int connectorVersion;
     private volatile int openedVersion;
     private volatile long openedAtNanos;
     private volatile @Nullable SupervisedConnection connection;
@@ -125,7 +124,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
                                 : new ResolvedSettings(newSpec.settings(), secretResolver);
             }
             spec = newSpec;
-            connectorVersion += newConnector == connector ? 0 : 1;
+
             connector = newConnector;
             executor =
                     newConnector == null
@@ -402,13 +401,6 @@ public final class ConnectionSupervisor implements AutoCloseable {
     /** Identifies the latest connection without keeping the classes of its connector loaded. */
     int openedVersion() {
         return openedVersion;
-    }
-
-    /**
-     * Returns a number that grows whenever the connector is replaced, and is 0 before the first.
-     */
-    public synchronized int connectorVersion() {
-        return connectorVersion;
     }
 
     /** Returns the age of the latest connection. */

@@ -182,7 +182,7 @@ final class DeadLetterForwarder implements AutoCloseable {
                 switch (await(sink, results.get(i))) {
                     case SendResult.Accepted accepted -> moved.add(id);
                     case SendResult.Failure rejected
-                            when rejected.kind() == SendResult.Kind.REJECTED ->
+                            when rejected.kind() == SendResult.Kind.INVALID ->
                             mapping.stats.recordError(
                                     "a dead letter stays on this node: " + rejected.cause());
                     case SendResult.Failure interrupted
@@ -209,7 +209,7 @@ final class DeadLetterForwarder implements AutoCloseable {
             } catch (TimeoutException e) {
                 sink.checkResults();
                 if (isClosed) {
-                    return SendResult.retry("the mapping has stopped");
+                    return SendResult.failed("the mapping has stopped");
                 }
             }
         }
@@ -222,12 +222,12 @@ final class DeadLetterForwarder implements AutoCloseable {
         } catch (DecodeLimitException e) {
             String cause = String.valueOf(e.getMessage());
             return CompletableFuture.completedStage(
-                    e.isTemporary() ? SendResult.retry(cause) : SendResult.rejected(cause));
+                    e.isTemporary() ? SendResult.failed(cause) : SendResult.invalid(cause));
         }
         if (original.topic().equals(topic)) {
             // The mapping consumes its own dead-letter topic, so forwarding would never end.
             return CompletableFuture.completedStage(
-                    SendResult.rejected("it came from the dead-letter topic"));
+                    SendResult.invalid("it came from the dead-letter topic"));
         }
         var headers = new ArrayList<>(original.headers());
         headers.add(RecordHeader.of(HEADER_PREFIX + "mapping", mapping.spec().name()));

@@ -5,6 +5,8 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.delivery.DeliveryContext;
+import io.patchbay.bridge.delivery.FailureTimes;
 import io.patchbay.bridge.delivery.Stall;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
@@ -32,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -43,6 +46,9 @@ public abstract class RunningMapping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMapping.class);
     private static final long STOP_TIMEOUT_MILLIS = 10_000;
     private static final long RECENT_ERROR_MILLIS = 60_000;
+
+    private static final String DEAD_LETTERS_FULL =
+            "the dead letters are full, so the mapping waits; replay or purge them, or raise dead_letters.bytes_max";
 
     /** A failure after this much processing starts again with the shortest backoff. */
     private static final long STABLE_NANOS = 60_000_000_000L;
@@ -58,6 +64,7 @@ public abstract class RunningMapping implements AutoCloseable {
     /** Names the directory of the mapping, and its queue in the cluster. */
     public final String dataId;
 
+    protected final FailureTimes failureTimes = new FailureTimes();
     private final boolean ownsDeadLetters;
     private final HealthMonitor healthMonitor;
 
@@ -113,7 +120,7 @@ public abstract class RunningMapping implements AutoCloseable {
         this.link = link;
         this.context = context;
         this.stats = stats;
-        this.healthMonitor = new HealthMonitor(stats.lostBySubscribers.sum(), System.nanoTime());
+        this.healthMonitor = new HealthMonitor(stats, System.nanoTime());
         this.updateCheck = new MappingUpdateCheck(this);
         this.dataId = context.data().attach(spec);
         this.converters = context.converters().newScope(() -> !canUseLink());
@@ -341,6 +348,11 @@ public abstract class RunningMapping implements AutoCloseable {
         return new ConversionContext(templates, loopDetector, context.formats(), stats, scope);
     }
 
+    protected final DeliveryContext deliveryContext() {
+        return new DeliveryContext(
+                spec.delivery(), stats, deadLetters, failureTimes, System::nanoTime);
+    }
+
     /** Ends the current backoff delay, because a missing converter may have been installed. */
     public final void onConverterAdded() {
         wake();
@@ -370,6 +382,9 @@ public abstract class RunningMapping implements AutoCloseable {
             return currentError;
         }
 
+        if (!deadLetters.hasRoomAfter(0)) {
+            return DEAD_LETTERS_FULL;
+        }
         if (!linkError.isEmpty()) {
             return "link " + spec.link() + ": " + linkError;
         }
@@ -451,11 +466,7 @@ public abstract class RunningMapping implements AutoCloseable {
                                 error,
                                 partialError(),
                                 hasBacklog(),
-                                stats.delivered.sum()
-                                        + stats.failed.sum()
-                                        + stats.filtered.sum()
-                                        + stats.looped.sum(),
-                                stats.lostBySubscribers.sum()),
+                                deadLetters.size() > 0 || spec.deadLetters().topic().isPresent()),
                         System.nanoTime());
         return health.state() == MappingHealth.State.RUNNING && isStarting()
                 ? new MappingHealth(MappingHealth.State.STARTING, "", false)
@@ -500,6 +511,20 @@ public abstract class RunningMapping implements AutoCloseable {
     public long lag() {
         return 0;
     }
+
+    /** Makes dead letters of the records that are being retried, and yields their number. */
+    public final CompletableFuture<Integer> skip() {
+        if (!deadLetters.hasRoomAfter(0)) {
+            return CompletableFuture.failedFuture(new IOException(DEAD_LETTERS_FULL));
+        }
+        return requestSkips()
+                .reduce(
+                        CompletableFuture.completedFuture(0),
+                        (sum, count) -> sum.thenCombine(count, Integer::sum));
+    }
+
+    /** Asks each window of the mapping to skip. */
+    protected abstract Stream<CompletableFuture<Integer>> requestSkips();
 
     /** Resubmits dead letters for delivery and returns how many were replayed. */
     public abstract int replay(Collection<Long> ids) throws IOException;

@@ -147,8 +147,7 @@ public final class SupervisedSink implements Sink {
         if (e == null) {
             target.complete(
                     result instanceof SendResult.Failure failed
-                            ? new SendResult.Failure(
-                                    failed.kind(), filter(failed.cause()), failed.delay())
+                            ? failed.withCause(filter(failed.cause()))
                             : result);
         } else {
             target.completeExceptionally(executor.attribute("send", e));
@@ -163,10 +162,7 @@ public final class SupervisedSink implements Sink {
     /** Returns whether a new sink might have a different result. */
     private static boolean mayBeSinkFault(@Nullable SendResult result) {
         return result instanceof SendResult.Failure failed
-                && switch (failed.kind()) {
-                    case RETRIABLE, TIMED_OUT, UNAVAILABLE -> true;
-                    case REJECTED, REFUSED, THROTTLED, INTERRUPTED -> false;
-                };
+                && failed.effect() != SendResult.Effect.NONE;
     }
 
     /**

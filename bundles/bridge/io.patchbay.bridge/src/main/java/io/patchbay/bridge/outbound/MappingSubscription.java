@@ -24,7 +24,7 @@ public final class MappingSubscription implements AutoCloseable {
     public MappingSubscription(
             String name, MappingSpec.Match match, EventTaps taps, MappingStats stats) {
         this.match = match;
-        this.writer = new OutboxWriter(name, match.topic(), stats);
+        this.writer = new OutboxWriter(name, match.topic(), match.includesPrivate(), stats);
         Identity owner = RealmSessionTracker.BRIDGE_IDENTITY;
         Uri realm = Uri.of(match.realm());
         this.tap = taps.openTap(owner, realm, match.policy(), Uri.of(match.topic()), writer);

@@ -22,7 +22,6 @@ import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.ConversionMemory;
-import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.bridge.support.SerialTask;
@@ -70,12 +69,6 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
 
     /** Whether reading or checkpointing the queue has failed, so that it must be reopened. */
     private volatile boolean hasFailed;
-
-    /**
-     * The version of the connector with which the mapping started. A later one may reject
-     * everything until it is rolled back. Confined to the mapping's task.
-     */
-    private int trustedConnectorVersion;
 
     private volatile String overdueResult = "";
     private volatile @Nullable Outbox outbox;
@@ -282,6 +275,11 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
         return Stream.ofNullable(dispatcher == null ? null : dispatcher.stall());
     }
 
+    @Override
+    protected Stream<CompletableFuture<Integer>> requestSkips() {
+        return Stream.ofNullable(activeDispatcher).map(OutboxDispatcher::skip);
+    }
+
     /** Also returns {@code true} after a disk failure, so that the queue is reopened. */
     @Override
     protected boolean shouldStop() {
@@ -304,27 +302,17 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                                 this, "sink", sinkName, options, isAtMostOnce, this::signal));
         spec().unknownKeys().check(options);
 
-        var codec = new QueuedEventCodec(context.formats());
-        var failed = new DeadLetterBatch(currentOutbox, deadLetters, codec);
-        DeliveryPolicy policy = spec().delivery();
         Sink target = link.resolvingSecrets(sink, converter.secretHeaders());
         var dispatcher =
                 new OutboxDispatcher(
                         currentOutbox,
                         converter,
+                        new QueuedEventCodec(context.formats()),
                         target,
                         sink.slots(),
-                        policy,
-                        spec().queue().bytesMax(),
-                        stats,
-                        failed,
+                        deliveryContext(),
                         this::signal);
         sink.beforeBlocking(dispatcher::suspendTurn);
-        if (trustedConnectorVersion == 0) {
-            trustedConnectorVersion = link.connectorVersion();
-        } else if (trustedConnectorVersion != link.connectorVersion()) {
-            dispatcher.distrust();
-        }
         onOpened();
         activeDispatcher = dispatcher;
         resources.onClose(() -> drain(dispatcher, currentOutbox));

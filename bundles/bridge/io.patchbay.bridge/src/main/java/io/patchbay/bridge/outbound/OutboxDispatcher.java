@@ -6,10 +6,14 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.delivery.DeadLetterBatch;
 import io.patchbay.bridge.delivery.Delivery;
+import io.patchbay.bridge.delivery.DeliveryContext;
 import io.patchbay.bridge.delivery.DeliveryWindow;
 import io.patchbay.bridge.delivery.Stall;
+import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.BufferAccount;
 import io.patchbay.bridge.support.DeliveryPolicy;
@@ -20,11 +24,15 @@ import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,8 +51,6 @@ final class OutboxDispatcher {
     /** Limits one batch, so that the flush, dead letters and a stop are handled promptly. */
     private static final long MAX_BATCH_NANOS = 50_000_000;
 
-    private static final long MAX_DEAD_LETTER_BATCH_BYTES = 1 << 20;
-
     /**
      * With this many records in flight, the dispatcher lingers to batch events and completions.
      * Handling them individually costs about 20% more CPU because of lock contention in the broker
@@ -54,7 +60,6 @@ final class OutboxDispatcher {
 
     private static final long LINGER_NANOS = 500_000;
 
-    private static final int YIELDS_PER_PROBE = 5;
     private static final long IDLE_NANOS = 1_000_000_000;
     private static final long EMPTY_NANOS = 3_500_000_000L;
 
@@ -64,63 +69,59 @@ final class OutboxDispatcher {
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long DRAIN_TIMEOUT_NANOS = 3_000_000_000L;
 
+    /** Keeps a mapping that cannot deliver from holding memory that others wait for. */
+    private enum State {
+        /** No attempt has failed since an event was last finished. */
+        DELIVERING,
+
+        /** No event has been finished since {@link #failingSinceNanos}. */
+        FAILING,
+
+        /** Starts no attempt, and gives up its window once the last one has ended. */
+        YIELDING,
+
+        /** Has given up its window, and reads nothing before {@link #retryAfterNanos}. */
+        YIELDED
+    }
+
     private final Runnable onWork;
     private final Outbox outbox;
     private final OutboundConverter converter;
+    private final QueuedEventCodec codec;
     private final Sink sink;
     private final SendSlots.Share slots;
+    private final DeliveryContext context;
     private final DeliveryPolicy policy;
     private final MappingStats stats;
-    private final DeadLetterBatch deadLetterBatch;
-    private final long maxQueueBytes;
+    private final DeadLetterBatch deadLetters;
     private final boolean isPipelined;
     private final TurnQueue.Turn turn;
-    private volatile DeliveryWindow<PendingEvent> window;
-    private LookAhead lookAhead;
+    private final BufferAccount memory = new BufferAccount("an outbound mapping");
     private final Queue<SendCompletion> completions = new ConcurrentLinkedQueue<>();
+    private volatile DeliveryWindow<PendingEvent> window;
     private volatile @Nullable Thread drainingThread;
 
-    private final BufferAccount memory = new BufferAccount("an outbound mapping");
-
-    /**
-     * The entry whose conversion failed for a reason other than its content. It is retried first.
-     */
-    private Outbox.@Nullable Entry unconverted;
-
-    private int conversionAttempts;
-    private long conversionRetryNanos;
-
-    private volatile @Nullable Stall conversionStall;
-    private boolean needsFlush;
-    private boolean isInterrupted;
-
-    /** The memory for the event that is being read or converted. */
-    private long reservedBytes;
-
-    /** The memory of the events in {@link #deadLetterBatch}. */
-    private long deadLetterBytes;
-
-    private boolean isMemoryRefused;
-
-    /** Whether a send that is due in the current poll has found no slot on the link. */
-    private boolean isSlotRefused;
-
-    /** The first failure since the last progress, and its time. */
-    private SendResult.@Nullable Failure firstFailure;
-
-    private long firstFailureNanos;
-
-    /** How often the window has been given up since the last progress. */
-    private int yields;
+    private State state = State.DELIVERING;
+    private long failingSinceNanos;
+    private SendResult.Failure lastFailure = SendResult.unavailable("");
 
     /** The end of the delay that the last failure has requested, which outlasts the window. */
     private long retryAfterNanos;
 
-    /** Why the window was given up. Set until there is progress again. */
+    /** Why the window was given up. Until there is progress, the mapping gets less memory. */
     private volatile @Nullable Stall yieldedStall;
 
-    /** The total size of the events that this dispatcher has finished. */
-    private long finishedBytes;
+    /** The event that has no record yet. Nothing is read after it, because its key is unknown. */
+    private @Nullable PendingEvent unconverted;
+
+    /** The memory for the event that is being read or converted. */
+    private long reservedBytes;
+
+    // What has happened in the current poll.
+    private boolean needsFlush;
+    private boolean isInterrupted;
+    private boolean isMemoryRefused;
+    private boolean isSlotRefused;
 
     private record SendCompletion(Delivery<PendingEvent> delivery, SendResult result) {}
 
@@ -135,10 +136,11 @@ final class OutboxDispatcher {
 
         @Override
         public void onDeadLetter(PendingEvent event, String cause) {
-            memory.add(event.memoryBytes);
-            deadLetterBytes += event.memoryBytes;
-            release(event);
-            deadLetterBatch.add(event.entry, cause);
+            onFinished(event);
+            deadLetters.add(
+                    event.entry.event().memoryBytes(),
+                    () -> toDeadLetter(event.entry, cause),
+                    () -> acknowledge(event, stats.failed));
         }
 
         @Override
@@ -162,24 +164,13 @@ final class OutboxDispatcher {
 
         @Override
         public boolean tryReserveSlot() {
-            // The probe would otherwise never get a slot on a busy link.
-            return !lookAhead.isAwaitingSlot() && reserveSlot();
+            isSlotRefused = !slots.tryReserve();
+            return !isSlotRefused;
         }
 
         @Override
-        public boolean isQueueFilling() {
-            return isProbingTurn() || outbox.bytes() > maxQueueBytes / 2;
-        }
-
-        /** A journal frees no space behind its oldest unfinished event. */
-        @Override
-        public boolean isPinningQueue(PendingEvent event) {
-            return finishedBytes - event.finishedBytesAtRead > maxQueueBytes / 4;
-        }
-
-        @Override
-        public boolean canLookAhead() {
-            return true;
+        public boolean hasRoomForDeadLetters() {
+            return deadLetters.hasRoom();
         }
     }
 
@@ -191,43 +182,40 @@ final class OutboxDispatcher {
     OutboxDispatcher(
             Outbox outbox,
             OutboundConverter converter,
+            QueuedEventCodec codec,
             Sink sink,
             SendSlots.Share slots,
-            DeliveryPolicy policy,
-            long maxQueueBytes,
-            MappingStats stats,
-            DeadLetterBatch deadLetterBatch,
+            DeliveryContext context,
             Runnable onWork) {
         this.onWork = onWork;
         this.outbox = outbox;
         this.converter = converter;
+        this.codec = codec;
         this.sink = sink;
         this.slots = slots;
-        this.policy = policy;
-        this.stats = stats;
-        this.deadLetterBatch = deadLetterBatch;
-        this.maxQueueBytes = maxQueueBytes;
+        this.context = context;
+        this.policy = context.policy();
+        this.stats = context.stats();
+        this.deadLetters = new DeadLetterBatch(context, true);
         this.isPipelined = sink.supportsPipelining();
         this.turn = TurnQueue.OUTBOUND.newTurn(onWork);
-        this.window =
-                new DeliveryWindow<>(
-                        new WindowOwner(), policy, isPipelined, stats, System::nanoTime);
-        window.distrustIfBlockedBefore(deadLetterBatch.storedCount());
-        this.lookAhead = newLookAhead();
-    }
-
-    /** See {@link DeliveryWindow#distrust}. */
-    void distrust() {
-        window.distrust();
+        this.window = new DeliveryWindow<>(new WindowOwner(), context, isPipelined);
     }
 
     /** Returns what is not being delivered, or {@code null} if data flows. */
     @Nullable Stall stall() {
-        Stall stall = conversionStall;
-        stall = stall != null ? stall : window.stall();
+        String error = deadLetters.writeError();
+        Stall stall = error.isEmpty() ? window.stall() : new Stall(error, false);
         stall = stall != null || outbox.size() == 0 ? stall : yieldedStall;
         String slotError = stall == null ? slots.currentError() : "";
         return slotError.isEmpty() ? stall : new Stall(slotError, false);
+    }
+
+    /** See {@link DeadLetterBatch#requestSkip}. */
+    CompletableFuture<Integer> skip() {
+        CompletableFuture<Integer> count = deadLetters.requestSkip();
+        onWork.run();
+        return count;
     }
 
     /** Describes a lasting wait for memory, or returns an empty string. Thread-safe. */
@@ -247,19 +235,22 @@ final class OutboxDispatcher {
 
     /** Returns whether the results of all sends have been processed. */
     boolean isIdle() {
-        return window.inFlight() == 0 && lookAhead.isIdle();
+        return window.inFlight() == 0;
     }
 
     /** Does the work that is due, and returns the nanoseconds until it must be called again. */
     long poll() throws IOException {
         isSlotRefused = false;
         boolean isBusy = processCompletions();
-        SendResult.Failure yieldCause = mustYield() ? firstFailure : null;
-        if (yieldCause == null) {
-            isBusy |= sendBatch();
+        deadLetters.skipIfRequested(window);
+        if (!deadLetters.hasRoom()) {
+            onFailure(SendResult.unavailable("waiting for room for dead letters"));
         }
-        if (yieldCause == null || !lookAhead.isIdle()) {
-            isBusy |= lookAhead.poll();
+        if (state == State.FAILING && mustYield()) {
+            state = State.YIELDING;
+        }
+        if (state != State.YIELDING) {
+            isBusy |= sendBatch();
         }
         if (!isSlotRefused) {
             slots.cancel();
@@ -268,15 +259,13 @@ final class OutboxDispatcher {
             needsFlush = false;
             sink.flush();
         }
-        deadLetterBatch.commit(stats);
-        memory.add(-deadLetterBytes);
-        deadLetterBytes = 0;
+        deadLetters.commit();
         outbox.checkpoint();
-        if (yieldCause != null) {
+        if (state == State.YIELDING) {
             if (!isIdle()) {
                 return IDLE_NANOS;
             }
-            yieldMemory(yieldCause);
+            yieldMemory();
             return 0;
         }
         if (isBusy && window.inFlight() >= LINGER_THRESHOLD) {
@@ -286,70 +275,56 @@ final class OutboxDispatcher {
     }
 
     private boolean mustYield() {
-        return firstFailure != null
-                && !(isProbingTurn() && window.hasSuspect())
-                && (policy.isAtLeastOnce() || turn.isHeld())
-                && (System.nanoTime() - firstFailureNanos > YIELD_NANOS
-                        || (firstFailure.kind() == SendResult.Kind.UNAVAILABLE
-                                && turn.isHeld()
-                                && TurnQueue.OUTBOUND.hasHealthyWaiters()))
-                && (turn.isHeld() || memory.bytes() > 2 * BridgeMemory.guaranteedBytes())
-                && TurnQueue.OUTBOUND.hasWaiters();
+        if (!TurnQueue.OUTBOUND.hasWaiters()) {
+            return false;
+        }
+        boolean isLasting = now() - failingSinceNanos > YIELD_NANOS;
+        if (turn.isHeld()) {
+            // An outage rarely ends within a turn, so healthy mappings need not wait for that.
+            return isLasting
+                    || (lastFailure.kind() == SendResult.Kind.UNAVAILABLE
+                            && TurnQueue.OUTBOUND.hasHealthyWaiters());
+        }
+        // An at-most-once mapping would lose the events in its window.
+        return isLasting
+                && policy.isAtLeastOnce()
+                && memory.bytes() > 2 * BridgeMemory.guaranteedBytes();
     }
 
     /**
      * Forgets the events in memory, which are read from the queue again unless it is in memory
      * itself.
      */
-    private void yieldMemory(SendResult.Failure cause) throws IOException {
-        Stall stall = window.stall();
+    private void yieldMemory() throws IOException {
+        yieldedStall =
+                Objects.requireNonNullElse(window.stall(), new Stall(lastFailure.cause(), false));
         releaseAll();
         stats.droppedAtMostOnce.add(outbox.rewind());
-        yields = yieldedStall == null ? 1 : yields + 1;
-        yieldedStall = stall != null ? stall : new Stall(cause.cause(), false);
-        window =
-                new DeliveryWindow<>(
-                        new WindowOwner(), policy, isPipelined, stats, System::nanoTime);
-        window.distrust(); // the count of rejections must not start again
-        if (isProbingTurn()) {
-            window.probeEarly();
-        }
-        lookAhead = newLookAhead();
-    }
-
-    private LookAhead newLookAhead() {
-        return new LookAhead(outbox, converter, window, this::reserveSlot, this::send, this::wake);
-    }
-
-    private boolean reserveSlot() {
-        isSlotRefused = !slots.tryReserve();
-        return !isSlotRefused;
-    }
-
-    /** A turn is shorter than the usual wait for a probe, so some turns probe at once. */
-    private boolean isProbingTurn() {
-        return yieldedStall != null && yields % YIELDS_PER_PROBE == 0;
+        window = new DeliveryWindow<>(new WindowOwner(), context, isPipelined);
+        state = State.YIELDED;
     }
 
     private void releaseAll() {
         window.close().forEach(PendingEvent::endSpan);
-        lookAhead.releaseMemory();
+        deadLetters.clear();
         turn.stopWaiting();
         memory.add(-memory.bytes());
         reservedBytes = 0;
         isMemoryRefused = false;
         unconverted = null;
-        conversionStall = null;
-        firstFailure = null;
+    }
+
+    private long now() {
+        return context.clock().getAsLong();
     }
 
     private void onFailure(SendResult.Failure failure) {
+        lastFailure = failure;
         retryAfterNanos =
-                System.nanoTime()
-                        + Math.min(TimeUnit.NANOSECONDS.convert(failure.delay()), MAX_DELAY_NANOS);
-        if (firstFailure == null) {
-            firstFailure = failure;
-            firstFailureNanos = System.nanoTime();
+                now() + Math.min(TimeUnit.NANOSECONDS.convert(failure.delay()), MAX_DELAY_NANOS);
+        if (state == State.DELIVERING || state == State.YIELDED) {
+            state = State.FAILING;
+            failingSinceNanos = now();
         }
     }
 
@@ -371,10 +346,7 @@ final class OutboxDispatcher {
         if (outbox.size() == 0 && memory.bytes() == 0) {
             return SerialTask.jitter(EMPTY_NANOS);
         }
-        long nanos = Math.min(window.idleNanos(), SerialTask.jitter(IDLE_NANOS));
-        return unconverted == null
-                ? nanos
-                : Math.min(nanos, conversionRetryNanos - System.nanoTime());
+        return Math.min(window.idleNanos(), SerialTask.jitter(IDLE_NANOS));
     }
 
     /** Stops sending and waits up to three seconds for in-flight records. */
@@ -382,10 +354,10 @@ final class OutboxDispatcher {
         window.stopRetries();
         try {
             awaitResults();
+            deadLetters.commit();
         } finally {
             releaseAll();
         }
-        deadLetterBatch.commit(stats);
         outbox.checkpoint();
     }
 
@@ -409,8 +381,7 @@ final class OutboxDispatcher {
         long deadline = System.nanoTime() + MAX_BATCH_NANOS;
         boolean isBusy = false;
         isInterrupted = false;
-        while ((!isBusy || System.nanoTime() - deadline < 0)
-                && deadLetterBatch.bytes() < MAX_DEAD_LETTER_BATCH_BYTES) {
+        while (!isBusy || System.nanoTime() - deadline < 0) {
             // A failure must halt its key before the next record of that key is sent.
             processCompletions();
             if (isInterrupted) {
@@ -430,19 +401,16 @@ final class OutboxDispatcher {
     /** Moves the next entry into the window. Returns false if that is not possible now. */
     private boolean read() throws IOException {
         isMemoryRefused = false;
-        if (yieldedStall != null
-                && memory.bytes() == 0
-                && System.nanoTime() - retryAfterNanos < 0) {
+        if (unconverted != null
+                || (reservedBytes == 0 && window.isFull())
+                || (state == State.YIELDED && now() - retryAfterNanos < 0)
+                || !deadLetters.hasRoom()) {
+            turn.stopWaiting();
             return false;
         }
-        Outbox.Entry entry = unconverted;
-        if (entry == null
-                ? reservedBytes == 0 && window.isFull()
-                : System.nanoTime() - conversionRetryNanos < 0) {
-            return false;
-        }
+        Outbox.Entry entry;
         try {
-            entry = entry == null ? outbox.next(this::tryReserve) : entry;
+            entry = outbox.next(this::tryReserve);
         } catch (IOException e) {
             if (e.getCause() instanceof DecodeLimitException limit && limit.isTemporary()) {
                 return false; // the outbox keeps the record, so the reservation stays
@@ -456,50 +424,64 @@ final class OutboxDispatcher {
             }
             return false;
         }
-        try {
-            if (!entry.isAcknowledged()) {
-                convert(entry);
-            }
-            releaseReservation();
-            if (unconverted != null) {
-                unconverted = null;
-                conversionAttempts = 0;
-                conversionStall = null;
-            }
-        } catch (RuntimeException | LinkageError e) {
-            String cause = ErrorMessages.describe(e);
-            stats.recordError(cause);
-            stats.retried.increment();
-            conversionStall = conversionAttempts == 0 ? null : new Stall(cause, false);
-            unconverted = entry;
-            onFailure(SendResult.retry(cause));
-            conversionRetryNanos =
-                    System.nanoTime() + policy.backoff().jitteredDelayNanos(++conversionAttempts);
-        }
+        add(convert(entry));
+        releaseReservation();
         return true;
     }
 
-    private void convert(Outbox.Entry entry) {
-        PendingEvent event;
+    /** Returns {@code null} for an event that is filtered, which finishes it. */
+    private @Nullable PendingEvent convert(Outbox.Entry entry) {
         try {
             BridgeRecord record = converter.convert(entry.id(), entry.event());
             if (record == null) {
-                finishedBytes += entry.event().memoryBytes();
                 outbox.acknowledge(entry);
-                return;
+                return null;
             }
-            event = new PendingEvent(entry, record, finishedBytes);
+            return new PendingEvent(entry, record);
         } catch (ConversionException e) {
-            event =
-                    new PendingEvent(
-                            entry,
-                            ErrorMessages.shorten(String.valueOf(e.getMessage())),
-                            finishedBytes);
+            return new PendingEvent(
+                    entry,
+                    SendResult.invalid(ErrorMessages.shorten(String.valueOf(e.getMessage()))));
         } catch (StackOverflowError e) {
-            event = new PendingEvent(entry, "the event is nested too deeply", finishedBytes);
+            return new PendingEvent(entry, SendResult.invalid("the event is nested too deeply"));
+        } catch (RuntimeException | LinkageError e) {
+            return new PendingEvent(
+                    entry,
+                    SendResult.throttled(
+                            ErrorMessages.shorten(ErrorMessages.describe(e)), Duration.ZERO));
         }
-        memory.add(event.memoryBytes);
-        window.add(event.key(), entry.sequence(), event);
+    }
+
+    private void add(@Nullable PendingEvent event) {
+        unconverted = event != null && event.record == null ? event : null;
+        if (event != null) {
+            memory.add(event.memoryBytes);
+            window.add(event.key(), event.entry.sequence(), event);
+        }
+    }
+
+    /**
+     * Reports a failed conversion to the window as an attempt. A retry converts the event again.
+     */
+    private void attemptConversion(Delivery<PendingEvent> delivery) {
+        PendingEvent event = delivery.record();
+        PendingEvent converted = delivery.hasFailed() ? convert(event.entry) : event;
+        SendResult.Failure failure = converted == null ? null : converted.conversionFailure;
+        if (failure == null) {
+            window.remove(delivery);
+            add(converted);
+            memory.add(-event.memoryBytes);
+        } else if (failure.kind() == SendResult.Kind.INVALID) {
+            window.reject(delivery, failure.cause());
+        } else {
+            fail(delivery, failure);
+        }
+    }
+
+    private DeadLetter toDeadLetter(Outbox.Entry entry, String cause) {
+        ByteSink event = codec.write(entry.event());
+        codec.trim();
+        return DeadLetter.of(cause, Arrays.copyOf(event.array(), event.length()));
     }
 
     private void attempt(Delivery<PendingEvent> delivery) {
@@ -509,8 +491,10 @@ final class OutboxDispatcher {
             window.remove(delivery);
             acknowledge(event, stats.droppedExpired);
         } else if (event.record == null) {
-            onFailure(SendResult.rejected(event.conversionError));
-            window.fail(delivery, SendResult.rejected(event.conversionError));
+            attemptConversion(delivery);
+        } else if (!isPipelined && !deadLetters.commit()) {
+            // After a crash, a dead letter that was not stored would be sent after this record.
+            window.putBack(delivery);
         } else {
             send(event.record)
                     .thenAccept(
@@ -533,11 +517,11 @@ final class OutboxDispatcher {
 
     private static SendResult resultOf(@Nullable SendResult result, @Nullable Throwable failure) {
         if (failure == null) {
-            return result != null ? result : SendResult.retry("the connector returned no result");
+            return result != null ? result : SendResult.failed("the connector returned no result");
         }
         return WampException.unwrap(failure) instanceof InvalidOptionException invalid
-                ? SendResult.rejected(ErrorMessages.shorten(String.valueOf(invalid.getMessage())))
-                : SendResult.retry(ErrorMessages.shorten(ErrorMessages.describe(failure)));
+                ? SendResult.invalid(ErrorMessages.shorten(String.valueOf(invalid.getMessage())))
+                : SendResult.failed(ErrorMessages.shorten(ErrorMessages.describe(failure)));
     }
 
     private boolean processCompletions() {
@@ -547,8 +531,7 @@ final class OutboxDispatcher {
             madeProgress = true;
             if (completion.result instanceof SendResult.Failure failure) {
                 isInterrupted |= failure.kind() == SendResult.Kind.INTERRUPTED;
-                onFailure(failure);
-                window.fail(completion.delivery, failure);
+                fail(completion.delivery, failure);
             } else {
                 window.succeed(completion.delivery);
             }
@@ -556,20 +539,25 @@ final class OutboxDispatcher {
         return madeProgress;
     }
 
+    private void fail(Delivery<PendingEvent> delivery, SendResult.Failure failure) {
+        onFailure(failure);
+        window.fail(delivery, failure);
+    }
+
     private void acknowledge(PendingEvent event, LongAdder outcome) {
-        release(event);
+        onFinished(event);
+        event.endSpan();
+        memory.add(-event.memoryBytes);
         if (outbox.acknowledge(event.entry)) {
             outcome.increment();
         }
     }
 
-    private void release(PendingEvent event) {
-        firstFailure = null;
+    private void onFinished(PendingEvent event) {
+        state = State.DELIVERING;
+        unconverted = unconverted == event ? null : unconverted;
         if (yieldedStall != null) {
             yieldedStall = null;
         }
-        event.endSpan();
-        finishedBytes += event.entry.event().memoryBytes();
-        memory.add(-event.memoryBytes);
     }
 }

@@ -48,6 +48,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
 
     private final String name;
     private final String topic;
+    private final boolean includesPrivateEvents;
     private final MappingStats stats;
     private final UnwrittenEvents memory = UnwrittenEvents.SHARED;
     private Batch pendingBatch = new Batch();
@@ -62,6 +63,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
     private volatile String overflowError = "";
     private volatile long overflowNanos;
     private volatile BooleanSupplier mustHold = () -> false;
+
     private boolean isClosed;
 
     /**
@@ -99,7 +101,8 @@ public final class OutboxWriter implements EventTaps.TapHandler {
      *
      * @param topic the topic of events whose details do not specify one
      */
-    OutboxWriter(String name, String topic, MappingStats stats) {
+    OutboxWriter(String name, String topic, boolean includesPrivateEvents, MappingStats stats) {
+        this.includesPrivateEvents = includesPrivateEvents;
         this.name = name;
         this.topic = topic;
         this.stats = stats;
@@ -142,6 +145,17 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             throw new WampException(WampError.UNAVAILABLE, Payload.of(reason));
         }
         space.close();
+    }
+
+    @Override
+    public boolean includesPrivateEvents() {
+        return includesPrivateEvents;
+    }
+
+    @Override
+    public void onWithheld() {
+        stats.received.increment();
+        stats.filtered.increment();
     }
 
     @Override

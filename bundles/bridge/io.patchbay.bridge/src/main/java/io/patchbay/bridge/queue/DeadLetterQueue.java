@@ -28,8 +28,8 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * The persistent dead-letter queue of a mapping. The oldest entries are evicted when the size limit
- * is exceeded. Thread-safe.
+ * The persistent dead-letter queue of a mapping. It never evicts an entry: the mapping stops
+ * sending at the size limit. Thread-safe.
  */
 public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     private static final byte TYPE_DEAD_LETTER = 1;
@@ -69,7 +69,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     /**
      * Opens the queue and rebuilds its index from the journal.
      *
-     * @param limitBytes the maximum total size of the entries
+     * @param limitBytes the total size of the entries at which the queue is full
      */
     public DeadLetterQueue(Path directory, DataOwner owner, long limitBytes) throws IOException {
         this.directory = directory;
@@ -139,7 +139,16 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     @Override
     public synchronized void acknowledge(long position) throws IOException {
         if (!isClosed && position > journal.start()) {
-            removeOldestWhile(id -> id < position);
+            scan(
+                    -1,
+                    bytes -> true,
+                    record -> {
+                        boolean isMoved = record.position() < position;
+                        if (isMoved) {
+                            index.remove(record.position(), record.end());
+                        }
+                        return isMoved;
+                    });
             journal.deleteBefore(Math.min(position, journal.end()));
         }
     }
@@ -208,38 +217,14 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     }
 
     /**
-     * Removes entries from the index while the condition holds for their ID. Returns their number.
+     * Appends dead letters, even to a full queue. They are durable when this method returns. Of an
+     * entry that is too large for a journal, only the cause is kept, and it counts as {@linkplain
+     * #dropped dropped}.
+     *
+     * @param isDraining whether they may exceed the realm's share of the disk, because they leave
+     *     another queue
      */
-    private int removeOldestWhile(LongPredicate condition) throws IOException {
-        int before = index.size();
-        scan(
-                -1,
-                bytes -> true,
-                record -> {
-                    boolean isRemoved = condition.test(record.position());
-                    if (isRemoved) {
-                        index.remove(record.position(), record.end());
-                    }
-                    return isRemoved;
-                });
-        return before - index.size();
-    }
-
-    /**
-     * Appends dead letters. They are durable when this method returns. Of an entry that is too
-     * large, only the cause is kept, and it counts as {@linkplain #dropped dropped}.
-     */
-    public void add(Collection<DeadLetter> batch) throws IOException {
-        add(batch, false);
-    }
-
-    private synchronized void add(Collection<DeadLetter> batch, boolean isDraining)
-            throws IOException {
-        append(batch, isDraining);
-        evictBeyondLimit();
-    }
-
-    private synchronized void append(Collection<DeadLetter> batch, boolean isDraining)
+    public synchronized void add(Collection<DeadLetter> batch, boolean isDraining)
             throws IOException {
         reopenIfFailed();
         long batchBytes = batch.stream().mapToLong(DeadLetterQueue::maxBytesOf).sum();
@@ -247,13 +232,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         try (space) {
             write(batch);
         }
-    }
-
-    /**
-     * Like {@link #add}, but may exceed the realm's share of the disk, so that a full queue drains.
-     */
-    public void addFromQueue(Collection<DeadLetter> batch) throws IOException {
-        add(batch, true);
+        files.onChange();
     }
 
     /** Returns those records of this queue that are dead letters and have not been removed. */
@@ -266,9 +245,8 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
     /** Appends the dead letters of another node durably. They do not count toward the limit. */
     public synchronized void takeOver(Collection<DeadLetter> batch) throws IOException {
         long bytes = index.bytes();
-        append(batch, true);
+        add(batch, true);
         files.onTakenOver(Math.max(0, index.bytes() - bytes));
-        files.onChange();
     }
 
     /** Like {@link #takeOver}, but throws if the records of the other queue exceed the limit. */
@@ -301,7 +279,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
                     text.substring(0, Math.min(text.length(), MAX_CAUSE_LENGTH)).getBytes(UTF_8);
             byte[] content = deadLetter.content();
             long size = (long) Journal.HEADER_BYTES + HEADER_BYTES + cause.length + content.length;
-            if (size > Math.min(limitBytes, MAX_ENTRY_BYTES)) {
+            if (size > MAX_ENTRY_BYTES) {
                 LOG.atError(directory)
                         .log(
                                 "Dropping the content of a dead letter of {} bytes, which is too large for {}",
@@ -322,19 +300,6 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         commit();
         added.forEach(index::add);
         listeners.forEach(Runnable::run);
-    }
-
-    private synchronized void evictBeyondLimit() throws IOException {
-        long maxBytes = limitBytes + files.takenOverBytes();
-        if (index.bytes() > maxBytes) {
-            int evicted = removeOldestWhile(id -> index.bytes() > maxBytes);
-            if (indexedHoles != journal.holesFound()) {
-                refreshIndex(); // the damaged entries have counted toward the limit
-                evicted = removeOldestWhile(id -> index.bytes() > maxBytes);
-            }
-            dropped += evicted;
-        }
-        deleteUnusedSegments();
     }
 
     /** Reopens the journal after a failed write, because disk errors may be transient. */
@@ -441,6 +406,11 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         files.onChange();
     }
 
+    /** Returns whether the queue is below its limit, also with entries of that total size. */
+    public boolean hasRoomAfter(long bytes) {
+        return index.bytes() + bytes < limitBytes + files.takenOverBytes();
+    }
+
     /** Returns whether half of the size limit or more is in use. */
     public boolean isHalfFull() {
         return index.bytes() >= limitBytes / 2;
@@ -450,7 +420,7 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         return index.size();
     }
 
-    /** Returns the number of entries evicted because of the size limit. */
+    /** Returns the number of entries whose content was too large to keep. */
     public long dropped() {
         return dropped;
     }

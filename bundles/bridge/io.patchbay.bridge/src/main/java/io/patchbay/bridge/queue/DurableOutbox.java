@@ -58,9 +58,6 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private final InFlightEntries inFlight;
     private byte @Nullable [] undecodedRecord;
 
-    /** Stays open between calls of {@link #peek}, which usually continue where the last ended. */
-    private @Nullable JournalReader peekReader;
-
     /** The sequence number of the last event that {@link #reader} has passed. */
     private long sequence;
 
@@ -306,7 +303,9 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
             EventRange range = EventRange.of(undecodedRecord, reader.position());
             undecodedRecord = null;
             if (event.isPresent()) {
-                Entry entry = newEntry(event.get(), reader.position(), sequence);
+                String id = event.get().id();
+                id = id == null ? QueueJournal.eventId(files.id(), range.end()) : id;
+                var entry = new Entry(id, range.end(), sequence, event.get());
                 entry.checksum = range.checksum();
                 inFlight.add(entry);
                 advance();
@@ -316,51 +315,6 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
             advance();
             DamageReports.report(journal.owner(), directory, 0, "an event cannot be decoded");
             count.onLost(1);
-        }
-    }
-
-    private Entry newEntry(QueuedEvent event, long end, long number) {
-        String originalId = event.id();
-        String id = originalId == null ? QueueJournal.eventId(files.id(), end) : originalId;
-        return new Entry(id, end, number, event);
-    }
-
-    @Override
-    public synchronized @Nullable Entry peek(long from, LongPredicate admission)
-            throws IOException {
-        // Damaged records are passed over here. They are counted when next() reaches them.
-        JournalReader ahead = peekReaderAt(Math.max(from, inFlight.tail()));
-        while (admission.test(ahead.peekLength())) {
-            byte[] record = ahead.next();
-            if (record == null) {
-                break;
-            }
-            EventRange range = finished.containing(ahead.position() - 1);
-            if (range != null) {
-                ahead.seek(range.end());
-                continue;
-            }
-            Optional<QueuedEvent> event = decoder.read(record);
-            if (event.isPresent()) {
-                return newEntry(event.get(), ahead.position(), Entry.PEEKED);
-            }
-        }
-        return null;
-    }
-
-    private JournalReader peekReaderAt(long position) throws IOException {
-        if (peekReader == null || peekReader.position() > position) {
-            closePeekReader();
-            peekReader = new JournalReader(journal, position, READ_BUFFER_BYTES);
-        }
-        peekReader.seek(position);
-        return peekReader;
-    }
-
-    private void closePeekReader() throws IOException {
-        if (peekReader != null) {
-            peekReader.close();
-            peekReader = null;
         }
     }
 
@@ -374,13 +328,13 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         JournalReader former = reader;
         reader = new JournalReader(journal, inFlight.tail(), READ_BUFFER_BYTES);
         former.close();
-        closePeekReader();
+
         return 0;
     }
 
     @Override
     public synchronized boolean acknowledge(Entry entry) {
-        if (entry.isAcknowledged || entry.sequence() == Entry.PEEKED) {
+        if (entry.isAcknowledged) {
             return false;
         }
         count.onFinished(1);
@@ -396,7 +350,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
         if (journal.start() != inFlight.head()) {
             finished.removeBefore(inFlight.head());
             lost.headMap(inFlight.head()).clear();
-            closePeekReader(); // an open file keeps its space
+
             journal.deleteBefore(inFlight.head());
             capacityListener.run();
             files.onChange();
@@ -499,7 +453,7 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
                 finished.removeBefore(inFlight.head());
                 finished.save(files.id());
             }
-            closePeekReader();
+
             checkpoint();
         } finally {
             if (wasInterrupted) {

@@ -57,11 +57,6 @@ public final class MemoryOutbox implements Outbox {
     }
 
     @Override
-    public @Nullable Entry peek(long after, LongPredicate admission) {
-        return null; // an event that is sent ahead of its turn would be sent twice
-    }
-
-    @Override
     public synchronized int rewind() {
         List<Entry> lost = List.copyOf(inFlight);
         lost.forEach(this::acknowledge);

@@ -16,9 +16,6 @@ import java.util.function.LongPredicate;
 public interface Outbox extends AutoCloseable {
     /** An event that has been read. It remains in the outbox until it is acknowledged. */
     final class Entry {
-        /** The sequence number of an entry that the outbox does not track. */
-        static final long PEEKED = -1;
-
         /** The links and the start position are maintained by {@link InFlightEntries}. */
         @Nullable Entry previous;
 
@@ -48,16 +45,10 @@ public interface Outbox extends AutoCloseable {
 
         /**
          * Returns a number that increases by one per event in queue order, including the finished
-         * events that are skipped. Only differences are stable across restarts. Unspecified for a
-         * result of {@link Outbox#peek}.
+         * events that are skipped. Only differences are stable across restarts.
          */
         public long sequence() {
             return sequence;
-        }
-
-        /** Returns the position after the event. */
-        public long end() {
-            return end;
         }
 
         public QueuedEvent event() {
@@ -83,24 +74,6 @@ public interface Outbox extends AutoCloseable {
      * admitted before it is read.
      */
     @Nullable Entry next(LongPredicate admission) throws IOException;
-
-    /**
-     * Returns an event that {@link #next} has yet to return, without consuming it. Acknowledging
-     * the result has no effect.
-     *
-     * @param previous an earlier result from this instance, or {@code null} to get the first event
-     * @return the first such event after {@code previous}, or {@code null} if there is none or the
-     *     outbox is at-most-once
-     */
-    default @Nullable Entry peek(@Nullable Entry previous) throws IOException {
-        return peek(previous == null ? 0 : previous.end, bytes -> true);
-    }
-
-    /**
-     * Like {@link #peek(Entry)} after a {@linkplain Entry#end position}, if the size of the event
-     * is admitted.
-     */
-    @Nullable Entry peek(long after, LongPredicate admission) throws IOException;
 
     /**
      * Forgets all in-flight entries, so that their events are read again. An at-most-once outbox

@@ -195,7 +195,7 @@ public final class QueueJournal implements AutoCloseable {
     }
 
     /**
-     * Returns the size by which the queue may exceed its limit before it evicts. What comes from
+     * Returns the size by which the queue may exceed its limit before it is full. What comes from
      * another node was within the limit there, so moving it must not displace anything.
      */
     public long takenOverBytes() {

@@ -4,6 +4,7 @@ import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.internal.Units;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.json.JsonValues;
 import io.patchbay.support.concurrent.Backoff;
@@ -18,6 +19,7 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -56,8 +58,12 @@ public record MappingSpec(
     private static final String PAUSED = "paused";
     private static final int DEFAULT_CONCURRENT_CALLS = 16;
 
-    /** The realm and topic pattern of the events to forward. */
-    public record Match(String realm, String topic, MatchPolicy policy) {}
+    /**
+     * The realm and topic pattern of the events to forward.
+     *
+     * @param includesPrivate whether to forward events that have an eligible list
+     */
+    public record Match(String realm, String topic, MatchPolicy policy, boolean includesPrivate) {}
 
     /** The behavior when a queue is full. */
     public enum OverflowPolicy {
@@ -100,9 +106,17 @@ public record MappingSpec(
         }
     }
 
-    record MatchSection(String realm, @WhenAbsent("") String topic, MatchOptions options) {
+    record MatchSection(
+            String realm,
+            @WhenAbsent("") String topic,
+            MatchOptions options,
+            @WhenAbsent("false") boolean includePrivate) {
         Match toMatch() {
-            return new Match(realm, topic, options.match.orElse(MatchPolicy.infer(Uri.of(topic))));
+            return new Match(
+                    realm,
+                    topic,
+                    options.match.orElse(MatchPolicy.infer(Uri.of(topic))),
+                    includePrivate);
         }
     }
 
@@ -124,7 +138,7 @@ public record MappingSpec(
     record Retry(
             @WhenAbsent("100ms") Duration min,
             @WhenAbsent("30s") Duration max,
-            @WhenAbsent(value = "0", max = 1_000_000) int limit) {}
+            @WhenAbsent("1h") String timeout) {}
 
     /**
      * The dead-letter settings.
@@ -164,7 +178,7 @@ public record MappingSpec(
                 new DeliveryPolicy(
                         isAtLeastOnce,
                         backoff,
-                        retry.limit,
+                        retryTimeout(source, retry),
                         mapping.queue.maxAge,
                         maxConcurrency(mapping),
                         mapping.rateMax),
@@ -176,6 +190,20 @@ public record MappingSpec(
                 Collections.unmodifiableMap(source.asMap()),
                 unknownKeys,
                 "");
+    }
+
+    private static Duration retryTimeout(ConfigReader source, Retry retry) {
+        if (retry.timeout.equals("never")) {
+            return ChronoUnit.FOREVER.getDuration();
+        }
+        return Units.parseDuration(retry.timeout)
+                .filter(timeout -> !Units.lacksUnit(retry.timeout))
+                .orElseThrow(
+                        () ->
+                                source.getSection("retry")
+                                        .invalid(
+                                                "timeout",
+                                                "a duration such as 10m or 1h, or never"));
     }
 
     /** Only calls need a default, because sinks and the router apply back-pressure themselves. */

@@ -43,8 +43,16 @@ public final class BridgeMemory {
      * reserve.
      */
     public static long guaranteedBytes() {
-        long shards = Math.max(1, IDLE_MAPPINGS.bytes() / SHARD_BYTES);
-        return Math.min(MAX_GUARANTEED_BYTES, RESERVE_BYTES / shards);
+        return Math.min(MAX_GUARANTEED_BYTES, RESERVE_BYTES / shards());
+    }
+
+    /** Returns the size up to which a mapping remembers the keys that have failed. */
+    public static long keyBytes() {
+        return RESERVE_BYTES / 4 / shards();
+    }
+
+    private static long shards() {
+        return Math.max(1, IDLE_MAPPINGS.bytes() / SHARD_BYTES);
     }
 
     /** Waits for the memory to write events of that size, which takes two more copies. */

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param isAtLeastOnce whether failed deliveries are retried
  * @param backoff the delay between retries
- * @param retryLimit the number of retries before an event is dead-lettered; 0 for no limit
+ * @param retryTimeout for how long a key may fail before its records become dead letters
  * @param maxAge the age at which an event is dropped; zero for no limit
  * @param maxConcurrency the number of records that may be in flight
  * @param maxRate the attempts per second; 0 for no limit
@@ -17,13 +17,14 @@ import java.time.Duration;
 public record DeliveryPolicy(
         boolean isAtLeastOnce,
         Backoff backoff,
-        int retryLimit,
+        Duration retryTimeout,
         Duration maxAge,
         int maxConcurrency,
         int maxRate) {
     /** Creates a policy that limits neither concurrency nor rate. */
-    public DeliveryPolicy(boolean isAtLeastOnce, Backoff backoff, int retryLimit, Duration maxAge) {
-        this(isAtLeastOnce, backoff, retryLimit, maxAge, Integer.MAX_VALUE, 0);
+    public DeliveryPolicy(
+            boolean isAtLeastOnce, Backoff backoff, Duration retryTimeout, Duration maxAge) {
+        this(isAtLeastOnce, backoff, retryTimeout, maxAge, Integer.MAX_VALUE, 0);
     }
 
     /**

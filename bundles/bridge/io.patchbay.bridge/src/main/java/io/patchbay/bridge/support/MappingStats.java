@@ -37,7 +37,7 @@ public final class MappingStats {
     /** Events or records sent to the dead-letter queue. */
     public final LongAdder failed = new LongAdder();
 
-    /** Events or records excluded by the filter. */
+    /** Events or records excluded by the filter, or withheld by their publisher. */
     public final LongAdder filtered = new LongAdder();
 
     public final LongAdder looped = new LongAdder();
@@ -66,6 +66,9 @@ public final class MappingStats {
 
     public final LongAdder errorReplies = new LongAdder();
     public final LongAdder failedReplies = new LongAdder();
+
+    /** The destination and cause of the latest dead letter. */
+    public volatile String lastDeadLetter = "";
 
     private volatile @Nullable ErrorInfo lastError;
 

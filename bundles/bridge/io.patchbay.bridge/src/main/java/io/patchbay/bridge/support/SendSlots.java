@@ -153,7 +153,7 @@ public final class SendSlots {
                 add(-held);
                 hasTimedOut =
                         outcome instanceof SendResult.Failure failure
-                                && failure.kind() == SendResult.Kind.TIMED_OUT;
+                                && failure.effect() == SendResult.Effect.TIMED_OUT;
                 add(remaining);
                 if (!hasTimedOut) {
                     lastResponseNanos = clock.getAsLong();

@@ -16,9 +16,6 @@ public final class TurnQueue {
     public static final TurnQueue INBOUND = new TurnQueue(BridgeMemory.RESERVE_BYTES);
     public static final TurnQueue OUTBOUND = new TurnQueue(BridgeMemory.RESERVE_BYTES);
 
-    /** Separate, because a failed record keeps its turn until a probe has succeeded. */
-    public static final TurnQueue PROBES = new TurnQueue(BridgeMemory.RESERVE_BYTES / 4);
-
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long limitBytes;

@@ -11,10 +11,9 @@ import io.patchbay.support.concurrent.Backoff;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Runs the failure model with the default settings against a destination in simulated time. */
+/** Runs a window with the default settings against a destination in simulated time. */
 class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     private static final long MILLI = 1_000_000;
     private static final long TIMEOUT = 60_000 * MILLI;
@@ -46,6 +45,7 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     private IntFunction<SendResult> destination = record -> SendResult.ACCEPTED;
     private IntToLongFunction latency = record -> MILLI;
     private DeliveryWindow<Integer> window;
+    private boolean hasRoom = true;
     private int keys;
     private int maxWaiting;
     private int published;
@@ -84,28 +84,25 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Override
-    public boolean mayMakeRoom() {
-        return true;
+    public boolean hasRoomForDeadLetters() {
+        return hasRoom;
     }
 
     private void open(int keyCount, int maxRate) {
         keys = keyCount;
         var backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(30));
-        window =
-                new DeliveryWindow<>(
-                        this,
-                        new DeliveryPolicy(true, backoff, 0, Duration.ZERO, 16, maxRate),
-                        false,
-                        new MappingStats(),
-                        () -> now);
+        var policy =
+                new DeliveryPolicy(true, backoff, Duration.ofHours(1), Duration.ZERO, 16, maxRate);
+        var context =
+                new DeliveryContext(
+                        policy, new MappingStats(), null, new FailureTimes(), () -> now);
+        window = new DeliveryWindow<>(this, context, false);
     }
 
     private void failWith(Kind kind, IntPredicate isAffected) {
-        destination =
-                record ->
-                        isAffected.test(record)
-                                ? new SendResult.Failure(kind, "broken", Duration.ZERO)
-                                : SendResult.ACCEPTED;
+        var failure =
+                new SendResult.Failure(kind, SendResult.Effect.UNKNOWN, "broken", Duration.ZERO);
+        destination = record -> isAffected.test(record) ? failure : SendResult.ACCEPTED;
     }
 
     private void repair() {
@@ -169,102 +166,104 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
                 .isEqualTo(IntStream.range(0, read).boxed().toList());
     }
 
-    private static Stream<Arguments> withKeys(Kind... kinds) {
-        return Stream.of(kinds)
-                .flatMap(kind -> Stream.of(1, 7, UNIQUE).map(count -> Arguments.of(kind, count)));
-    }
-
-    static Stream<Arguments> allFailures() {
-        return withKeys(Kind.values());
-    }
-
-    static Stream<Arguments> recordFailures() {
-        return withKeys(Kind.REJECTED, Kind.REFUSED, Kind.RETRIABLE, Kind.TIMED_OUT);
-    }
-
     @ParameterizedTest
-    @MethodSource("allFailures")
-    void keepsDataWhileEverythingFails(Kind kind, int keyCount) {
+    @ValueSource(ints = {1, 7, UNIQUE})
+    void retriesUnavailableRecordsWithoutLimit(int keyCount) {
         open(keyCount, 0);
-        run(10, 1);
-        failWith(kind, record -> true);
-        run(300, 600);
-        assertThat(window.stall().isPartial()).isFalse();
-        assertThat(window.stall().description()).matches("topic t\\d+: broken");
+        failWith(Kind.UNAVAILABLE, record -> true);
+        run(30, 3 * 3600);
+        assertThat(window.stall()).isEqualTo(new Stall("topic t0: broken", false));
 
         repair();
-        run(0, 60);
-        assertThat(deadLetters).hasSize(kind == Kind.REJECTED ? FailureModel.MAX_REJECTIONS : 0);
-        assertThat(delivered).hasSize(published - deadLetters.size());
-        assertThat(window.stall()).isNull();
-    }
-
-    @ParameterizedTest
-    @MethodSource("recordFailures")
-    void deadLettersOneBadRecord(Kind kind, int keyCount) {
-        open(keyCount, 0);
-        failWith(kind, record -> record == 3);
-        run(150, 1);
-        run(150, 120);
-        assertThat(deadLetters).containsExactly(3);
+        run(0, 31);
+        assertThat(deadLetters).isEmpty();
         assertAcceptedOnceAndInOrder();
         assertThat(window.stall()).isNull();
-    }
-
-    @ParameterizedTest
-    @MethodSource("recordFailures")
-    void getsPastRunOfBadRecords(Kind kind, int keyCount) {
-        open(keyCount, 0);
-        failWith(kind, record -> record < 200);
-        run(600, 300);
-        assertThat(deadLetters).hasSize(200).allMatch(record -> record < 200);
-        assertAcceptedOnceAndInOrder();
-    }
-
-    @ParameterizedTest
-    @MethodSource("recordFailures")
-    void keepsPaceWithBacklogDespiteScatteredBadRecords(Kind kind, int keyCount) {
-        open(keyCount, 0);
-        failWith(kind, record -> record % 14 == 0);
-        run(30_000, 120);
-        assertThat(read).isEqualTo(published);
-        assertThat(deadLetters).allMatch(record -> record % 14 == 0);
-    }
-
-    @Test
-    void getsPastRunThatExceedsTheWindow() {
-        open(1, 0);
-        failWith(Kind.REJECTED, record -> record < DeliveryWindow.MAX_RECORDS + 5000);
-        run(DeliveryWindow.MAX_RECORDS + 5008, 1200);
-        assertThat(delivered).hasSize(8);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, UNIQUE})
-    void deadLettersRecordThatCrashesItsReceiver(int keyCount) {
+    void deadLettersAnyNumberOfInvalidRecordsAtOnce(int keyCount) {
         open(keyCount, 0);
-        long[] downUntil = {0};
-        destination =
-                record -> {
-                    if (now < downUntil[0]) {
-                        return SendResult.unavailable("restarting");
-                    }
-                    downUntil[0] = record == 0 ? now + 2000 * MILLI : 0;
-                    return record == 0 ? SendResult.retry("crashed") : SendResult.ACCEPTED;
-                };
-        run(20, 900);
-        assertThat(deadLetters).containsExactly(0);
-        assertAcceptedOnceAndInOrder();
+        failWith(Kind.INVALID, record -> record < 15_000);
+        run(15_008, 20);
+        assertThat(deadLetters).hasSize(15_000);
+        assertThat(attempts).isEqualTo(published);
     }
 
     @Test
-    void staysBlockedAfterRestart() {
-        open(1, 0);
-        window.distrustIfBlockedBefore(FailureModel.MAX_REJECTIONS);
-        failWith(Kind.REJECTED, record -> true);
-        run(100, 1);
-        assertThat(window.stall().isPartial()).isFalse();
+    void givesUpKeyAfterTimeoutUntilARecordSucceeds() {
+        open(2, 0);
+        failWith(Kind.FAILED, record -> record % 2 == 0);
+        run(6, 3599);
         assertThat(deadLetters).isEmpty();
+        assertThat(delivered).containsExactly(1, 3, 5);
+        run(0, 2);
+        assertThat(deadLetters).containsExactly(0, 2, 4);
+
+        run(0, 3600);
+        run(2, 1);
+        assertThat(deadLetters).as("also after the key was idle").containsExactly(0, 2, 4, 6);
+
+        failWith(Kind.FAILED, record -> record == 10);
+        run(4, 3599);
+        assertThat(delivered).contains(8);
+        assertThat(deadLetters).hasSize(4);
+    }
+
+    @Test
+    void doesNotCountTimeInWhichNothingCouldBeDelivered() {
+        open(1, 0);
+        failWith(Kind.FAILED, record -> true);
+        run(1, 1800);
+        failWith(Kind.UNAVAILABLE, record -> true);
+        run(0, 7200);
+        failWith(Kind.FAILED, record -> true);
+        run(0, 900);
+        hasRoom = false;
+        run(0, 7200);
+        hasRoom = true;
+        run(0, 840);
+        assertThat(deadLetters).isEmpty();
+        run(0, 150);
+        assertThat(deadLetters).containsExactly(0);
+    }
+
+    @Test
+    void retriesUnavailableRecordOfKeyThatHasGivenUp() {
+        open(1, 0);
+        failWith(Kind.FAILED, record -> true);
+        run(1, 3601);
+        failWith(Kind.UNAVAILABLE, record -> true);
+        run(1, 7200);
+        assertThat(deadLetters).containsExactly(0);
+    }
+
+    @Test
+    void skipsOnlyTheOldestRecordOfEachStuckKey() {
+        open(3, 0);
+        failWith(Kind.UNAVAILABLE, record -> record < 2);
+        run(9, 600);
+
+        assertThat(window.skip()).isEqualTo(2);
+
+        run(0, 1);
+        assertThat(deadLetters).containsExactly(0, 1);
+        assertAcceptedOnceAndInOrder();
+        assertThat(window.skip()).isZero();
+    }
+
+    @Test
+    void namesKeyWithoutControlCharacters() {
+        open(1, 0);
+        window.add(
+                new OrderingKey("t0", ByteBuffer.wrap(new byte[] {'a', '1'})), read++, published++);
+        failWith(Kind.FAILED, record -> true);
+        run(0, 1);
+
+        assertThat(window.stall().description()).isEqualTo("key 'a1': topic t0: broken");
+        assertThat(new OrderingKey("t", ByteBuffer.wrap(new byte[] {'a', '\n'})).describeKey())
+                .isEqualTo("0x610a");
     }
 
     @Test
@@ -276,26 +275,10 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
-    void sendsProbeAgainIfItOvertookValidRecords() {
-        open(1, 0);
-        failWith(Kind.RETRIABLE, record -> record == 0 && accepted.isEmpty());
-        run(3, 60);
-        assertThat(accepted).containsExactly(1, 0, 1, 2);
-    }
-
-    @Test
-    void keepsDataIfOneRecordSucceedsDuringAnOutage() {
-        open(UNIQUE, 0);
-        failWith(Kind.RETRIABLE, record -> record != 200);
-        run(300, 600);
-        assertThat(deadLetters).isEmpty();
-    }
-
-    @Test
     void makesNoDeadLettersForFlakyDestination() {
         open(UNIQUE, 0);
         var random = new Random(1);
-        failWith(Kind.RETRIABLE, record -> random.nextInt(10) < 3);
+        failWith(Kind.FAILED, record -> random.nextInt(10) < 3);
         run(30_000, 600);
         assertThat(delivered).hasSize(published);
     }
@@ -382,106 +365,12 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     @Test
     void regainsConcurrencyAfterBriefGatewayTimeouts() {
         open(UNIQUE, 0);
-        failWith(Kind.TIMED_OUT, record -> true);
+        destination = record -> SendResult.timedOut("504");
         run(100, 1);
         repair();
         latency = record -> 300 * MILLI;
         run(2000, 60);
         assertThat(delivered).hasSize(published);
-    }
-
-    @Test
-    void deadLettersSeveralRecordsThatHang() {
-        open(97, 0);
-        latency = record -> record % 300 == 0 ? 2 * TIMEOUT : 20 * MILLI;
-        for (int second = 0; second < 1800; second++) {
-            run(10, 1);
-        }
-        assertThat(deadLetters).hasSizeGreaterThan(50).allMatch(record -> record % 300 == 0);
-        assertThat(delivered).hasSizeGreaterThan(17_000);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {100, UNIQUE})
-    void keepsRecordsThatAQuotaRefuses(int keyCount) {
-        open(keyCount, 0);
-        var used = new int[4000];
-        failWith(Kind.REFUSED, record -> used[(int) (now / MILLI / 1000)]++ >= 20);
-        run(2000, 3000);
-        assertThat(delivered).hasSize(published);
-    }
-
-    @Test
-    void reportsTopicWhoseRecordsAllBecomeDeadLetters() {
-        open(2, 0);
-        failWith(Kind.REJECTED, record -> record % 2 == 0);
-        run(7, 1);
-        run(1, 5);
-        assertThat(window.stall())
-                .isEqualTo(new Stall("topic t0: broken; its records become dead letters", true));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, UNIQUE})
-    void reportsFewDeadLettersInARowUntilARecordSucceeds(int keyCount) {
-        open(keyCount, 0);
-        failWith(Kind.REJECTED, record -> true);
-        run(2, 1);
-        assertThat(window.stall()).isNull();
-
-        run(1, 600);
-        assertThat(deadLetters).hasSize(3);
-        assertThat(window.stall().isPartial()).isTrue();
-        assertThat(window.stall().description()).contains("broken", "dead letters");
-
-        window.add(new OrderingKey("t0", null), read++, published++);
-        window.succeed(window.next());
-        assertThat(window.stall()).isNull();
-    }
-
-    @Test
-    void reportsNoLastingStallForBadRecordsAmongValidOnes() {
-        open(UNIQUE, 0);
-        failWith(Kind.RETRIABLE, record -> record < 5);
-        run(50, 1);
-        run(50, 600);
-        assertThat(deadLetters).hasSize(5);
-        assertThat(window.stall()).isNull();
-    }
-
-    @Test
-    void keepsRecordsThatHangByChance() {
-        open(UNIQUE, 0);
-        var random = new Random(1);
-        latency = record -> random.nextInt(100) < 6 ? 2 * TIMEOUT : 20 * MILLI;
-        for (int second = 0; second < 20_000; second++) {
-            run(2, 1);
-        }
-        assertThat(deadLetters).isEmpty();
-    }
-
-    @Test
-    void reportsDeadLettersWithoutFurtherPolling() {
-        open(2, 0);
-        for (; read < 30; read++) {
-            window.add(new OrderingKey("t" + read % 2, null), read, read);
-            if (read % 2 == 0) {
-                window.fail(window.next(), SendResult.rejected("broken"));
-            } else {
-                window.succeed(window.next());
-            }
-        }
-        assertThat(window.stall()).isNotNull();
-    }
-
-    @Test
-    void deadLettersRejectionsThatArriveBeforeTheSuccessesAroundThem() {
-        open(UNIQUE, 0);
-        failWith(Kind.REJECTED, record -> record % 5 != 0);
-        latency = record -> record % 5 == 0 ? 50 * MILLI : MILLI;
-        run(51, 10);
-        assertThat(deadLetters).hasSize(40);
-        assertThat(window.stall()).isNull();
     }
 
     @Test

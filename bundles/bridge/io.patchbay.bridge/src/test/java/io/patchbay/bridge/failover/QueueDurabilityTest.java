@@ -62,7 +62,8 @@ class QueueDurabilityTest {
         first.deadLetters.add(
                 Stream.of("a", "removed", "b")
                         .map(cause -> DeadLetter.of(cause, new byte[10]))
-                        .toList());
+                        .toList(),
+                false);
         first.deadLetters.remove(List.of(first.deadLetters.ids().get(1)));
         awaitReady("n1");
         awaitReady("n2");
@@ -404,8 +405,8 @@ class QueueDurabilityTest {
     void takeoverOfDeadLettersEvictsNoneAndLeavesRoomForOwnOnes() throws IOException {
         List<DeadLetter> tenth = List.of(DeadLetter.of("large", new byte[100_000]));
         for (int i = 0; i < 7; i++) {
-            node("n1").deadLetters.add(tenth);
-            node("n2").deadLetters.add(tenth);
+            node("n1").deadLetters.add(tenth, false);
+            node("n2").deadLetters.add(tenth, false);
         }
         cluster.advanceSeconds(2);
         cluster.kill("n2");
@@ -415,16 +416,17 @@ class QueueDurabilityTest {
         cluster.kill("n1");
         DeadLetterQueue merged = cluster.start("n1").deadLetters;
         cluster.advanceSeconds(2);
-        merged.add(tenth);
+        merged.add(tenth, false);
 
         assertThat(merged.size()).isEqualTo(2 + 7 + 7 + 1);
+        assertThat(merged.hasRoomAfter(0)).isTrue();
 
         merged.remove(merged.ids());
         cluster.advanceSeconds(2);
         for (int i = 0; i < 11; i++) {
-            merged.add(tenth);
+            merged.add(tenth, false);
         }
-        assertThat(merged.dropped()).as("the limit applies again").isOne();
+        assertThat(merged.hasRoomAfter(0)).as("the limit applies again").isFalse();
     }
 
     @Test
@@ -585,15 +587,15 @@ class QueueDurabilityTest {
             credit.close();
             try (full) {
                 List<DeadLetter> batch = List.of(DeadLetter.of("refused", new byte[1]));
-                assertThatThrownBy(() -> node("n1").deadLetters.add(batch))
+                assertThatThrownBy(() -> node("n1").deadLetters.add(batch, false))
                         .hasMessageContaining("disk limit");
-                assertThatThrownBy(() -> node("n1").deadLetters.addFromQueue(batch))
+                assertThatThrownBy(() -> node("n1").deadLetters.add(batch, true))
                         .hasMessageContaining("disk limit");
                 node("n1").publish(6);
                 cluster.advanceSeconds(1);
                 assertThat(node("n1").replicationStatus().follower()).isEmpty();
             }
-            node("n1").deadLetters.add(List.of(DeadLetter.of("c", new byte[1])));
+            node("n1").deadLetters.add(List.of(DeadLetter.of("c", new byte[1])), false);
             cluster.advanceSeconds(35);
             assertThat(node("n1").replicationStatus().unreplicatedBytes()).isZero();
             assertThat(drain("n1")).containsExactly("a", "b", "c");

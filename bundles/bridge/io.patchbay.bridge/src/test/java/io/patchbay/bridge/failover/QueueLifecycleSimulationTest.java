@@ -81,7 +81,7 @@ class QueueLifecycleSimulationTest {
             member.publish(published.getLast());
         }
         causes.add("cause " + causes.size());
-        member.deadLetters.add(List.of(DeadLetter.of(causes.getLast(), new byte[10])));
+        member.deadLetters.add(List.of(DeadLetter.of(causes.getLast(), new byte[10])), false);
     }
 
     /** Destroys the disk of a node, and returns the name of its replacement. */

@@ -44,7 +44,8 @@ class QueueMoverTest {
         second.publish(1);
         first.publish(2, 3);
         first.deadLetters.add(
-                List.of(DeadLetter.of("kept", new byte[1]), DeadLetter.of("purged", new byte[1])));
+                List.of(DeadLetter.of("kept", new byte[1]), DeadLetter.of("purged", new byte[1])),
+                false);
         first.deadLetters.remove(List.of(first.deadLetters.ids().getLast()));
         cluster.advanceSeconds(1);
 
@@ -68,8 +69,8 @@ class QueueMoverTest {
         var second = cluster.start("n2");
         first.publish(1);
         second.setFull(true);
-        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[600_000])));
-        second.deadLetters.add(List.of(DeadLetter.of("b", new byte[600_000])));
+        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[600_000])), false);
+        second.deadLetters.add(List.of(DeadLetter.of("b", new byte[600_000])), false);
 
         assertThat(leave(first, "n2")).hasSize(2).allMatch(reason -> reason.contains("full"));
         assertThat(second.deadLetters.dropped()).isZero();
@@ -93,7 +94,7 @@ class QueueMoverTest {
     void passesOnDeadLettersOfNodeThatWasRemovedBeforeRestart() throws IOException {
         var first = cluster.start("n1");
         cluster.start("n2");
-        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[1])));
+        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[1])), false);
         cluster.advanceSeconds(1);
         cluster.kill("n1");
         cluster.kill("n2");

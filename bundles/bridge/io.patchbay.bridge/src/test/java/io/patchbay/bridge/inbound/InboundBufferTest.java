@@ -22,7 +22,8 @@ class InboundBufferTest {
         var third =
                 new PendingRecord(
                         new BridgeRecord("1", "t", null, List.of(), payload, null, 0, Dict.EMPTY),
-                        false);
+                        false,
+                        0);
 
         for (int i = 0; i < 3; i++) {
             buffer.add(third);

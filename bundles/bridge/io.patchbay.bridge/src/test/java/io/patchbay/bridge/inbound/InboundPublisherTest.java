@@ -15,6 +15,8 @@ import io.patchbay.bridge.convert.ConversionContext;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.delivery.DeliveryContext;
+import io.patchbay.bridge.delivery.FailureTimes;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.FormatLookup;
@@ -57,7 +59,7 @@ class InboundPublisherTest {
 
     private static final Map<String, Object> PUBLISH =
             Map.of("type", "wamp_publish", "realm", FakeRealm.NAME);
-    private static final Map<String, Object> CALL =
+    static final Map<String, Object> CALL =
             Map.of("type", "wamp_call", "realm", FakeRealm.NAME, "procedure", "com.example");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -74,8 +76,10 @@ class InboundPublisherTest {
 
     private volatile Function<String, Uri> uriOf = Uri::of;
 
-    /** Creates a publisher that filters out records with the value {@code false}. */
-    private void open(Map<String, Object> action) throws Exception {
+    /** Creates a converter that filters out records with the value {@code false}. */
+    static InboundConverter newConverter(
+            Map<String, Object> action, MappingStats stats, Function<String, Uri> uriOf)
+            throws Exception {
         MappingSpec spec =
                 MappingSpec.read(
                         Map.of(
@@ -90,31 +94,31 @@ class InboundPublisherTest {
                                 "action",
                                 action));
         var loopDetector = new LoopDetector(() -> "o", "test");
-        var converter =
-                new InboundConverter(
-                        spec,
-                        new ConversionContext(
-                                new TemplateContext(
-                                        Map.of(),
-                                        Uri::toString,
-                                        topic -> uriOf.apply(topic),
-                                        false),
-                                loopDetector,
-                                FORMATS,
-                                stats));
+        return new InboundConverter(
+                spec,
+                new ConversionContext(
+                        new TemplateContext(Map.of(), Uri::toString, uriOf, false),
+                        loopDetector,
+                        FORMATS,
+                        stats));
+    }
+
+    private void open(Map<String, Object> action) throws Exception {
         deadLetters = new DeadLetterQueue(directory.resolve("dead-letters"), OWNER, 1 << 20);
+        var backoff = new Backoff(Duration.ofMillis(1), Duration.ofMillis(5));
+        var policy = new DeliveryPolicy(true, backoff, Duration.ofHours(1), Duration.ZERO);
         publisher =
                 new InboundPublisher(
-                        converter,
-                        sessionTracker,
-                        new DeliveryPolicy(
-                                true,
-                                new Backoff(Duration.ofMillis(1), Duration.ofMillis(5)),
-                                0,
-                                Duration.ZERO),
-                        stats,
-                        deadLetters,
-                        () -> isRoutingReady);
+                                newConverter(action, stats, topic -> uriOf.apply(topic)),
+                                sessionTracker,
+                                new DeliveryContext(
+                                        policy,
+                                        stats,
+                                        deadLetters,
+                                        new FailureTimes(),
+                                        System::nanoTime),
+                                () -> isRoutingReady)
+                        .start();
     }
 
     @AfterEach
@@ -214,27 +218,19 @@ class InboundPublisherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"com.example.bad", "wamp.error.canceled", "wamp.error.not_authorized"})
-    void deadLettersFailingRecordOnlyAfterAnotherHasSucceeded(String error) throws Exception {
+    @ValueSource(strings = {"com.example.bad", "wamp.error.no_such_procedure"})
+    void skipsRecordAndCancelsItsCall(String error) throws Exception {
         open(CALL);
-        var failure = new WampException(Uri.of(error), Payload.EMPTY);
         CompletableFuture<Void> poison = accept("1");
-        for (int i = 0; i < 20; i++) {
-            assertThat(route(failure)).isEqualTo(1L);
-        }
-        assertThat(poison).isNotDone();
+        accept("2");
+        assertThat(route(new WampException(Uri.of(error), Payload.EMPTY))).isEqualTo(1L);
+        FakeRealm.Publication retry = next();
 
-        accept("other", "2");
-        await().pollInterval(Duration.ofMillis(1))
-                .atMost(TIMEOUT)
-                .until(
-                        () -> {
-                            FakeRealm.Publication call = realm.publications.peek();
-                            if (call != null) {
-                                route(call.payload().args().contains(1L) ? failure : null);
-                            }
-                            return poison.isDone();
-                        });
+        assertThat(publisher.skip()).succeedsWithin(TIMEOUT).isEqualTo(1);
+
+        assertThat(poison).isCompleted();
+        assertThat(retry.result()).isCancelled();
+        assertThat(route(null)).isEqualTo(2L);
         assertThat(BridgeRecordCodec.read(deadLetters.list(-1, 1).getFirst().content()).payload())
                 .asString(UTF_8)
                 .isEqualTo("1");
@@ -376,7 +372,7 @@ class InboundPublisherTest {
 
         assertThat(accept("1")).succeedsWithin(TIMEOUT);
 
-        assertThat(stats.retried.sum()).isPositive();
+        assertThat(stats.lastError().cause()).startsWith("failed to store dead letters");
         assertThat(deadLetters.size()).isEqualTo(1);
     }
 

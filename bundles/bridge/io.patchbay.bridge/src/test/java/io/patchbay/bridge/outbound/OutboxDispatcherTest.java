@@ -14,6 +14,8 @@ import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.convert.RecordFields;
 import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.delivery.DeliveryContext;
+import io.patchbay.bridge.delivery.FailureTimes;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.DurableOutbox;
@@ -29,7 +31,6 @@ import io.patchbay.bridge.support.SendSlots;
 import io.patchbay.bridge.support.TurnQueue;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
-import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
@@ -50,6 +51,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +73,7 @@ class OutboxDispatcherTest {
             new DeliveryPolicy(
                     true,
                     new Backoff(Duration.ofMillis(1), Duration.ofMillis(5)),
-                    0,
+                    Duration.ofHours(1),
                     Duration.ZERO);
 
     @TempDir Path directory;
@@ -118,6 +120,17 @@ class OutboxDispatcherTest {
     }
 
     private OutboxDispatcher newDispatcher(Sink sink, DeliveryPolicy policy) throws Exception {
+        stats.received.add(outbox.size());
+        var context =
+                new DeliveryContext(
+                        policy, stats, deadLetters, new FailureTimes(), System::nanoTime);
+        return newDispatcher(outbox, sink, context, topicOf);
+    }
+
+    /** Creates a dispatcher for events whose arguments are the key and the value. */
+    static OutboxDispatcher newDispatcher(
+            Outbox outbox, Sink sink, DeliveryContext context, Function<Uri, String> topicOf)
+            throws Exception {
         MappingSpec spec =
                 MappingSpec.read(
                         Map.of(
@@ -132,7 +145,7 @@ class OutboxDispatcherTest {
                                         "key", "{{event.args |> head}}",
                                         "value", "{{event.args |> nth(2)}}",
                                         "options", Map.of("encoding", "string"))));
-        stats.received.add(outbox.size());
+
         var converter =
                 new OutboundConverter(
                         spec,
@@ -140,19 +153,15 @@ class OutboxDispatcherTest {
                                 new TemplateContext(Map.of(), topicOf, Uri::of, false),
                                 new LoopDetector(() -> "o", "test"),
                                 NO_FORMATS,
-                                stats));
-        var deadLetterBatch =
-                new DeadLetterBatch(outbox, deadLetters, new QueuedEventCodec(NO_FORMATS));
+                                context.stats()));
         Thread thread = Thread.currentThread();
         return new OutboxDispatcher(
                 outbox,
                 converter,
+                new QueuedEventCodec(NO_FORMATS),
                 sink,
                 new SendSlots(0, () -> false, System::nanoTime).newShare(() -> {}),
-                policy,
-                1 << 30,
-                stats,
-                deadLetterBatch,
+                context,
                 () -> LockSupport.unpark(thread));
     }
 
@@ -212,7 +221,7 @@ class OutboxDispatcherTest {
                                     () -> {
                                         synchronized (received) {
                                             if (random.nextInt(5) == 0) {
-                                                return SendResult.retry("busy");
+                                                return SendResult.failed("busy");
                                             }
                                             received.computeIfAbsent(
                                                             String.valueOf(
@@ -236,7 +245,7 @@ class OutboxDispatcherTest {
 
     @Test
     @Timeout(60)
-    void findsBadEventWhileAnotherMappingWaitsForMemory() throws Exception {
+    void countsFailedTimeAcrossWindowsThatWereGivenUp() throws Exception {
         for (String value : List.of("0", "1")) {
             outbox.add(
                     List.of(
@@ -252,9 +261,10 @@ class OutboxDispatcherTest {
                         record ->
                                 CompletableFuture.completedStage(
                                         text(record).equals("0")
-                                                ? SendResult.retry("500")
+                                                ? SendResult.failed("500")
                                                 : SendResult.ACCEPTED),
-                        POLICY);
+                        new DeliveryPolicy(
+                                true, POLICY.backoff(), Duration.ofMillis(1500), Duration.ZERO));
         var holder = new BufferAccount("holder");
         TurnQueue.Turn waiter = TurnQueue.OUTBOUND.newTurn(() -> {});
         long limit = NodeMemory.SHARED.bridges().limit();
@@ -279,8 +289,7 @@ class OutboxDispatcherTest {
     void honorsRequestedDelayAfterGivingUpMemory() throws Exception {
         publish(2000, 1);
         var attempts = new AtomicInteger();
-        var throttled =
-                new SendResult.Failure(SendResult.Kind.THROTTLED, "429", Duration.ofHours(1));
+        var throttled = SendResult.throttled("429", Duration.ofHours(1));
         OutboxDispatcher dispatcher =
                 newDispatcher(
                         record -> {
@@ -309,74 +318,6 @@ class OutboxDispatcherTest {
             holder.add(-holder.bytes());
             dispatcher.drain();
         }
-    }
-
-    @Test
-    @Timeout(30)
-    void looksPastBadEventThatHoldsTheReserve() throws Exception {
-        String large = "x".repeat(300_000);
-        for (String value : List.of("bad", "good")) {
-            outbox.add(
-                    List.of(
-                            new QueuedEvent(
-                                    "topic", 1, 1, Dict.EMPTY, Payload.of(0L, value, large))));
-        }
-        OutboxDispatcher dispatcher =
-                newDispatcher(
-                        record ->
-                                CompletableFuture.completedStage(
-                                        text(record).equals("good")
-                                                ? SendResult.ACCEPTED
-                                                : SendResult.rejected("no")),
-                        POLICY);
-        dispatcher.distrust();
-        var stuck = new BufferAccount("stuck");
-        var holder = new BufferAccount("holder");
-        try {
-            stuck.add(NodeMemory.SHARED.bridges().limit());
-            long allButOneEvent = MemoryPolicy.BRIDGE_RESERVE.bytes() - 3L * large.length();
-            holder.tryAdd(allButOneEvent, TurnQueue.OUTBOUND.newTurn(() -> {}), false);
-            for (long nanos = 0;
-                    outbox.size() > 0 && !Thread.interrupted();
-                    nanos = dispatcher.poll()) {
-                LockSupport.parkNanos(nanos);
-            }
-        } finally {
-            stuck.add(-stuck.bytes());
-            holder.add(-holder.bytes());
-            dispatcher.drain();
-        }
-        assertThat(deadLetters.size()).isEqualTo(1);
-    }
-
-    @Test
-    void keepsRefusedRecordsDespiteRetryLimit() throws Exception {
-        publish(2, 1);
-        var attempts = new AtomicInteger();
-        run(
-                record ->
-                        CompletableFuture.completedStage(
-                                attempts.incrementAndGet() < 4
-                                        ? SendResult.refused("expired")
-                                        : SendResult.ACCEPTED),
-                new DeliveryPolicy(true, POLICY.backoff(), 1, Duration.ZERO));
-        assertThat(stats.delivered.sum()).isEqualTo(2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void looksPastRunOfBadEventsThatFillsTheWindow(boolean isTopicRefused) throws Exception {
-        topicOf = uri -> isTopicRefused ? uri.toString() : "all";
-        publish(12_000, 1);
-        outbox.add(List.of(new QueuedEvent("other", 1, 1, Dict.EMPTY, Payload.of(0L, "good"))));
-        SendResult failure = isTopicRefused ? SendResult.refused("no") : SendResult.rejected("no");
-        run(
-                record ->
-                        CompletableFuture.completedStage(
-                                text(record).equals("good") ? SendResult.ACCEPTED : failure),
-                POLICY);
-        assertThat(stats.delivered.sum()).isEqualTo(1);
-        assertThat(deadLetters.size()).isEqualTo(12_000);
     }
 
     @Test
@@ -409,7 +350,7 @@ class OutboxDispatcherTest {
                                     .complete(
                                             i < accepted
                                                     ? SendResult.ACCEPTED
-                                                    : SendResult.retry("aborted"));
+                                                    : SendResult.failed("aborted"));
                         }
                         batch.clear();
                         records.clear();
@@ -436,7 +377,7 @@ class OutboxDispatcherTest {
                 new DeliveryPolicy(
                         true,
                         new Backoff(Duration.ofMillis(1), Duration.ofDays(1)),
-                        0,
+                        Duration.ofHours(1),
                         Duration.ZERO);
 
         run(
@@ -449,7 +390,7 @@ class OutboxDispatcherTest {
                             result.complete(
                                     first.isDone()
                                             ? SendResult.ACCEPTED
-                                            : SendResult.retry("busy"));
+                                            : SendResult.failed("busy"));
                             first.completeAsync(() -> SendResult.ACCEPTED);
                             return result;
                         }),
@@ -465,7 +406,7 @@ class OutboxDispatcherTest {
         Sink rejectingSink =
                 record -> {
                     if (text(record).equals("3")) {
-                        return CompletableFuture.completedStage(SendResult.rejected("too large"));
+                        return CompletableFuture.completedStage(SendResult.invalid("too large"));
                     }
                     if (text(record).equals("4")) {
                         throw new InvalidOptionException("qos", 7, "0 to 2");
@@ -482,9 +423,10 @@ class OutboxDispatcherTest {
     }
 
     @Test
-    void deadLettersEventAfterRetryLimit() throws Exception {
+    void deadLettersEventAfterRetryTimeout() throws Exception {
         publish(3, 1);
-        var policy = new DeliveryPolicy(true, POLICY.backoff(), 2, Duration.ZERO);
+        var policy =
+                new DeliveryPolicy(true, POLICY.backoff(), Duration.ofMillis(10), Duration.ZERO);
 
         run(
                 record -> {
@@ -497,7 +439,53 @@ class OutboxDispatcherTest {
 
         assertThat(stats.delivered.sum()).isEqualTo(2);
         assertThat(deadLetters.list(-1, 10).getFirst().cause())
-                .isEqualTo("failed after 3 attempts: IllegalStateException: no route");
+                .isEqualTo("the key has failed for retry.timeout: IllegalStateException: no route");
+    }
+
+    @Test
+    void waitsWhileDeadLettersAreFull() throws Exception {
+        deadLetters.close();
+        deadLetters = new DeadLetterQueue(directory.resolve("small"), OWNER, 1000);
+        publish(100, 100);
+        OutboxDispatcher dispatcher =
+                newDispatcher(
+                        record -> CompletableFuture.completedStage(SendResult.invalid("400")),
+                        POLICY);
+        var purged = new HashSet<Long>();
+
+        while (outbox.size() > 0) {
+            while (dispatcher.poll() == 0) {
+                assertThat(deadLetters.size()).isLessThan(20);
+            }
+            assertThat(outbox.size() == 0 || !deadLetters.hasRoomAfter(0)).isTrue();
+            purged.addAll(deadLetters.ids());
+            deadLetters.remove(deadLetters.ids());
+        }
+
+        assertThat(purged).hasSize(100);
+    }
+
+    @Test
+    void skipsEventWhoseConversionKeepsFailing() throws Exception {
+        publish(1, 1);
+        topicOf =
+                uri -> {
+                    throw new NoClassDefFoundError("codec");
+                };
+        OutboxDispatcher dispatcher =
+                newDispatcher(
+                        record -> CompletableFuture.completedStage(SendResult.ACCEPTED), POLICY);
+        while (stats.retried.sum() == 0) {
+            dispatcher.poll();
+        }
+
+        CompletableFuture<Integer> skipped = dispatcher.skip();
+        dispatcher.poll();
+
+        assertThat(skipped).isCompletedWithValue(1);
+        assertThat(deadLetters.list(-1, 1).getFirst().cause())
+                .startsWith("skipped")
+                .contains("codec");
     }
 
     @Test
@@ -510,7 +498,7 @@ class OutboxDispatcherTest {
                     sent.add(text(record));
                     if (sent.size() == 1) {
                         dropAllButLast();
-                        return CompletableFuture.completedStage(SendResult.retry("not now"));
+                        return CompletableFuture.completedStage(SendResult.failed("not now"));
                     }
                     return CompletableFuture.completedStage(SendResult.ACCEPTED);
                 },
@@ -534,7 +522,9 @@ class OutboxDispatcherTest {
                 List.of(
                         new QueuedEvent(
                                 "com.example.topic", 1, 1000, Dict.EMPTY, Payload.of("k", "v"))));
-        var policy = new DeliveryPolicy(true, POLICY.backoff(), 0, Duration.ofDays(1));
+        var policy =
+                new DeliveryPolicy(
+                        true, POLICY.backoff(), POLICY.retryTimeout(), Duration.ofDays(1));
 
         run(record -> CompletableFuture.completedStage(SendResult.ACCEPTED), policy);
 
@@ -545,9 +535,10 @@ class OutboxDispatcherTest {
     @Test
     void doesNotRetryWithAtMostOnceDelivery() throws Exception {
         publish(3, 1);
-        var policy = new DeliveryPolicy(false, POLICY.backoff(), 0, Duration.ZERO);
+        var policy =
+                new DeliveryPolicy(false, POLICY.backoff(), POLICY.retryTimeout(), Duration.ZERO);
 
-        run(record -> CompletableFuture.completedStage(SendResult.retry("busy")), policy);
+        run(record -> CompletableFuture.completedStage(SendResult.failed("busy")), policy);
 
         assertThat(stats.droppedAtMostOnce.sum()).isEqualTo(3);
         assertThat(stats.retried.sum()).isZero();
@@ -573,7 +564,8 @@ class OutboxDispatcherTest {
                             }
                             return batch;
                         }),
-                new DeliveryPolicy(isAtLeastOnce, POLICY.backoff(), 0, Duration.ZERO));
+                new DeliveryPolicy(
+                        isAtLeastOnce, POLICY.backoff(), POLICY.retryTimeout(), Duration.ZERO));
 
         assertThat(sent).containsExactly("0", "1", "2", "3", "4");
         assertThat(stats.retried.sum()).isZero();
@@ -612,7 +604,7 @@ class OutboxDispatcherTest {
                     sent.add(text(record));
                     return CompletableFuture.completedStage(SendResult.ACCEPTED);
                 },
-                new DeliveryPolicy(true, POLICY.backoff(), 1, Duration.ZERO));
+                new DeliveryPolicy(true, POLICY.backoff(), Duration.ZERO, Duration.ZERO));
 
         assertThat(sent).containsExactly("0", "1", "2");
         assertThat(deadLetters.size()).isZero();

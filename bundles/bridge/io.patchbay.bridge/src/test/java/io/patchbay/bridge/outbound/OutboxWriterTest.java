@@ -64,9 +64,9 @@ class OutboxWriterTest {
     }
 
     private OutboxWriter createWriter(OverflowPolicy overflowPolicy, Duration maxAge) {
-        var policy = new DeliveryPolicy(true, Backoff.RECONNECT, 0, maxAge);
+        var policy = new DeliveryPolicy(true, Backoff.RECONNECT, Duration.ZERO, maxAge);
         limits = new OutboxWriter.QueueLimits(CAPACITY_BYTES, overflowPolicy, policy);
-        return new OutboxWriter("test", TOPIC, stats);
+        return new OutboxWriter("test", TOPIC, false, stats);
     }
 
     private static CompletableFuture<Void> publish(OutboxWriter writer, long number) {

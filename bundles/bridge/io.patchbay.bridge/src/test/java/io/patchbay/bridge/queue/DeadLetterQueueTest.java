@@ -34,7 +34,7 @@ class DeadLetterQueueTest {
     @Test
     void persistsEntriesUntilRemoved() throws IOException {
         try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
-            queue.add(deadLetters(3, 10));
+            queue.add(deadLetters(3, 10), false);
             assertThat(causes(queue)).containsExactly("cause 0", "cause 1", "cause 2");
 
             assertThat(queue.remove(List.of(queue.ids().get(1), 4711L))).isEqualTo(1);
@@ -53,7 +53,7 @@ class DeadLetterQueueTest {
     @Test
     void paginatesEntries() throws IOException {
         try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
-            queue.add(deadLetters(5, 10));
+            queue.add(deadLetters(5, 10), false);
 
             List<DeadLetter> first = queue.list(-1, 2);
             List<DeadLetter> next = queue.list(first.getLast().id(), 2);
@@ -63,40 +63,44 @@ class DeadLetterQueueTest {
     }
 
     @Test
-    void evictsOldestEntriesAtSizeLimit() throws IOException {
+    void keepsAllEntriesWhenFull() throws IOException {
         try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, 10_000)) {
-            for (int i = 0; i < 10; i++) {
-                queue.add(deadLetters(5, 1000));
-            }
+            queue.add(deadLetters(5, 1000), false);
+            assertThat(queue.hasRoomAfter(0)).isTrue();
+            assertThat(queue.hasRoomAfter(5000)).isFalse();
 
-            assertThat(queue.size()).isBetween(5, 10);
-            assertThat(queue.dropped()).isEqualTo(50 - queue.size());
-            assertThat(causes(queue)).endsWith("cause 3", "cause 4");
+            queue.add(deadLetters(5, 20_000), false);
+
+            assertThat(queue.hasRoomAfter(0)).isFalse();
+            assertThat(queue.list(-1, 100)).hasSize(10).noneMatch(it -> it.content().length == 0);
+            assertThat(queue.dropped()).isZero();
         }
     }
 
     @Test
     void recoversFromFailedWrite() throws IOException {
         try (var queue = new DeadLetterQueue(directory.resolve("queue"), OWNER, LIMIT)) {
-            queue.add(deadLetters(1, 10));
+            queue.add(deadLetters(1, 10), false);
             Thread.currentThread().interrupt(); // closes the file
-            assertThatThrownBy(() -> queue.add(deadLetters(5, 10))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> queue.add(deadLetters(5, 10), false))
+                    .isInstanceOf(IOException.class);
             assertThat(Thread.interrupted()).isTrue();
             assertThat(queue.size()).isEqualTo(1);
 
-            queue.add(deadLetters(2, 10));
+            queue.add(deadLetters(2, 10), false);
 
             assertThat(causes(queue)).containsExactly("cause 0", "cause 0", "cause 1");
         }
     }
 
     @Test
-    void oversizedEntryKeepsItsCauseAndEvictsNoOthers(@TempDir Path folder) throws IOException {
+    void keepsCauseOfEntryThatExceedsTheJournal(@TempDir Path folder) throws IOException {
         try (var queue = new DeadLetterQueue(folder.resolve("queue"), OWNER, 1000)) {
             queue.add(
                     List.of(
                             DeadLetter.of("small", new byte[10]),
-                            DeadLetter.of("large", new byte[1000])));
+                            DeadLetter.of("large", new byte[25 << 20])),
+                    false);
 
             assertThat(queue.list(-1, 10))
                     .extracting(DeadLetter::cause)
@@ -111,7 +115,8 @@ class DeadLetterQueueTest {
             queue.add(
                     List.of(
                             DeadLetter.of("damaged", new byte[10]),
-                            DeadLetter.of("intact", new byte[10])));
+                            DeadLetter.of("intact", new byte[10])),
+                    false);
             try (var file =
                     new RandomAccessFile(
                             folder.resolve("queue/" + "0".repeat(16) + ".log").toFile(), "rw")) {

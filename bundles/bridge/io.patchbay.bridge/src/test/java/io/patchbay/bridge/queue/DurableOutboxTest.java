@@ -227,36 +227,6 @@ class DurableOutboxTest {
         }
     }
 
-    private static List<Long> peekRemaining(Outbox outbox) throws IOException {
-        var remaining = new ArrayList<Long>();
-        for (Outbox.Entry next = outbox.peek(null); next != null; next = outbox.peek(next)) {
-            remaining.add(next.event().publication());
-        }
-        return remaining;
-    }
-
-    @Test
-    void peeksAtWhatNextWillReturn() throws IOException {
-        try (Outbox outbox = open()) {
-            outbox.add(events(0, 5));
-            outbox.oldestTimestamp(); // reads the first event
-            Outbox.Entry first = outbox.peek(null);
-            Outbox.Entry second = outbox.peek(first);
-            assertThat(outbox.acknowledge(second)).isFalse();
-            assertThat(peekRemaining(outbox)).containsExactly(0L, 1L, 2L, 3L, 4L);
-
-            List<Outbox.Entry> taken = take(outbox, 3);
-            assertThat(taken).map(Outbox.Entry::id).startsWith(first.id(), second.id());
-            assertThat(taken).map(Outbox.Entry::sequence).containsExactly(1L, 2L, 3L);
-            assertThat(outbox.peek(first).event().publication()).isEqualTo(3);
-
-            outbox.acknowledge(taken.get(1));
-            outbox.rewind();
-            assertThat(peekRemaining(outbox)).containsExactly(0L, 2L, 3L, 4L);
-            assertThat(outbox.size()).isEqualTo(4);
-        }
-    }
-
     /** Opens the outbox, adds events, acknowledges those that match, and closes it. */
     private void finish(List<QueuedEvent> added, LongPredicate isFinished) throws IOException {
         try (Outbox outbox = open()) {
@@ -273,7 +243,7 @@ class DurableOutboxTest {
     private void assertUnfinished(Long... publications) throws IOException {
         try (Outbox outbox = open()) {
             assertThat(outbox.size()).isEqualTo(publications.length);
-            assertThat(peekRemaining(outbox)).isEqualTo(List.of(publications));
+
             assertThat(readRemaining(outbox)).isEqualTo(List.of(publications));
             assertThat(outbox.size()).isEqualTo(publications.length);
         }

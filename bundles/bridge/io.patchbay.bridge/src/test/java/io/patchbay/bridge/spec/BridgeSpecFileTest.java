@@ -46,7 +46,8 @@ class BridgeSpecFileTest {
         assertThat(mapping.link()).isEqualTo("kafka");
         assertThat(mapping.match())
                 .isEqualTo(
-                        new MappingSpec.Match("com.example", "com.example.", MatchPolicy.PREFIX));
+                        new MappingSpec.Match(
+                                "com.example", "com.example.", MatchPolicy.PREFIX, false));
         assertThat(mapping.delivery().isAtLeastOnce()).isTrue();
         assertThat(mapping.delivery().maxAge()).isEqualTo(Duration.ZERO);
         assertThat(file.links()).isEmpty();

@@ -70,20 +70,19 @@ public final class OrderingBarrier {
     }
 
     /**
-     * Trips the barrier for the record's topic and key, unless the record was accepted or rejected.
+     * Trips the barrier for the record's topic and key, unless the record was accepted or invalid.
      * Call it before the bridge can see the result.
      *
      * @return the given result
      */
     public synchronized SendResult onResult(BridgeRecord record, SendResult result) {
         if (result instanceof SendResult.Failure failure
-                && failure.kind() != SendResult.Kind.REJECTED) {
+                && failure.kind() != SendResult.Kind.INVALID) {
             // The later records share the destination, but not a fault of this record.
             SendResult.Failure later =
-                    switch (failure.kind()) {
-                        case RETRIABLE, TIMED_OUT -> SendResult.unavailable(failure.cause());
-                        default -> failure;
-                    };
+                    failure.kind() == SendResult.Kind.FAILED && !failure.isRefused()
+                            ? SendResult.unavailable(failure.cause())
+                            : failure;
             long end = System.nanoTime() + (Thread.currentThread().equals(sender) ? 0 : HOLD_NS);
             holds.computeIfAbsent(Key.of(record), key -> new Hold(later, end, new HashSet<>()))
                     .failedIds()

@@ -2,6 +2,7 @@ package io.patchbay.api.bridge;
 
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 
 /** The callback to which a {@link Source} passes consumed records. Thread-safe and non-blocking. */
@@ -12,8 +13,8 @@ public interface RecordHandler {
      *
      * <p>The stage completes once the record has been handed to the router or dead-lettered. Only
      * then may the source acknowledge it or commit its offset. If the stage fails, the mapping is
-     * stopping and the record was not accepted; leave it unacknowledged so that the broker
-     * redelivers it to the next consumer.
+     * stopping or the record was withdrawn; leave it unacknowledged so that the broker redelivers
+     * it to the next consumer.
      */
     CompletionStage<Void> accept(BridgeRecord record);
 
@@ -24,6 +25,17 @@ public interface RecordHandler {
      * {@link Source#currentError} and retry. The stage has the same meaning as for {@link #accept}.
      */
     CompletionStage<Void> deadLetter(BridgeRecord record, String cause);
+
+    /**
+     * Takes back records whose partition this source no longer owns, so that they cannot arrive
+     * after the newer ones that the next owner delivers. Their stages fail unless they have
+     * completed already, no further attempt starts, and calls in progress are canceled.
+     *
+     * @param records stages that {@link #accept} or {@link #deadLetter} has returned
+     */
+    default void withdraw(Collection<? extends CompletionStage<Void>> records) {
+        records.forEach(record -> record.toCompletableFuture().cancel(false));
+    }
 
     /**
      * Counts and logs records that will never be passed to this handler, for example because the

@@ -16,7 +16,7 @@ public interface Responder {
     /**
      * Sends a reply to {@link #replyTopic} with the correlation data of the request. The request
      * has been processed by then, so the connector may acknowledge it first. A reply is never
-     * retried, but after {@link SendResult#rejected} the bridge may send an error reply instead.
+     * retried, but after {@link SendResult#invalid} the bridge may send an error reply instead.
      *
      * @return a stage that completes within a bounded time
      */

@@ -22,8 +22,8 @@ public interface Sink extends AutoCloseable {
      * bridge then discards it. After a failure, or without a result before {@link #close}, the
      * bridge may send the record again.
      *
-     * <p>A failed stage or a thrown exception is treated as {@link SendResult#retry}, except that
-     * {@link io.patchbay.wamp.InvalidOptionException} is treated as {@link SendResult#rejected}.
+     * <p>A failed stage or a thrown exception is treated as {@link SendResult#failed}, except that
+     * {@link io.patchbay.wamp.InvalidOptionException} is treated as {@link SendResult#invalid}.
      */
     CompletionStage<SendResult> send(BridgeRecord record);
 
@@ -36,7 +36,7 @@ public interface Sink extends AutoCloseable {
 
     /**
      * Returns whether several records with the same topic and key may be in flight at once. Return
-     * {@code true} only if they cannot be reordered: when one fails without being rejected, the
+     * {@code true} only if they cannot be reordered: when one fails without being invalid, the
      * later ones must fail too, which an {@link OrderingBarrier} ensures. The result must be
      * constant.
      */

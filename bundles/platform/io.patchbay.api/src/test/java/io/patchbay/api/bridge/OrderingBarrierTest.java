@@ -13,7 +13,7 @@ class OrderingBarrierTest {
 
     @Test
     void failsOnlyLaterRecordsOfSameTopicAndKey() {
-        fail(SendResult.retry("away"));
+        fail(SendResult.failed("away"));
 
         assertThat(barrier.failIfTripped(newRecord("2", "a", 1)))
                 .isEqualTo(SendResult.unavailable("away"));
@@ -23,7 +23,7 @@ class OrderingBarrierTest {
 
     @Test
     void ignoresRejectedRecord() {
-        fail(SendResult.rejected("too large"));
+        fail(SendResult.invalid("too large"));
 
         assertThat(barrier.failIfTripped(newRecord("2", "a", 1))).isNull();
     }

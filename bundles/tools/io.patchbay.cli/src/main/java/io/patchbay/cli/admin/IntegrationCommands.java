@@ -182,7 +182,7 @@ public final class IntegrationCommands {
                                         "update",
                                         MAPPING,
                                         "Change fields of a mapping, or replace it with --file.")
-                                .example("orders --set retry.limit=5")
+                                .example("orders --set retry.timeout=10m")
                                 .editsCurrentDocument()
                                 .done("Updated mapping {mapping}."),
                         put("pause", MAPPING + "/paused", "Pause a mapping; its events are queued.")
@@ -195,6 +195,13 @@ public final class IntegrationCommands {
                                 .onAllNodes()
                                 .example("orders")
                                 .done("Restarted mapping {mapping}."),
+                        post(
+                                        "skip",
+                                        MAPPING + "/skip",
+                                        "Make dead letters of the records that are being retried.")
+                                .onAllNodes()
+                                .example("orders")
+                                .done("Records skipped: {result}. They are now dead letters."),
                         delete("delete", MAPPING, "Delete a mapping.")
                                 .example("orders")
                                 .confirm("Delete mapping {mapping}?")

@@ -213,7 +213,7 @@ public final class Demo {
     /** Rejects some events once, so that they become dead letters whose replay succeeds. */
     private void receiveWebhook(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String id = String.valueOf(exchange.getRequestHeaders().getFirst("x-event-id"));
+            String id = String.valueOf(exchange.getRequestHeaders().getFirst("webhook-id"));
             boolean isRejected =
                     !rejectedEvents.remove(id)
                             && deliveries.getAndIncrement() % FAILURE_PERIOD == 0
