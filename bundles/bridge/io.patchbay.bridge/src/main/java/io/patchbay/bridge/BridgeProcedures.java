@@ -451,7 +451,7 @@ final class BridgeProcedures {
                             throw ManagementError.exception(
                                     WampError.UNAVAILABLE,
                                     ErrorMessages.unwrap(failure) instanceof TimeoutException
-                                            ? "the mapping is waiting for its connector or disk; try again"
+                                            ? "the mapping is waiting for its connector, the disk or memory; try again"
                                             : ErrorMessages.describe(failure));
                         });
     }

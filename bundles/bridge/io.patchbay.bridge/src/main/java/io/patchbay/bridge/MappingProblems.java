@@ -68,7 +68,7 @@ final class MappingProblems {
             if (queue.isHalfFull()) {
                 String name = mapping.spec().name();
                 String message =
-                        "the dead letters take more than half of their limit, at which the mapping waits";
+                        "the dead letters take more than half of their limit; the mapping stops when they reach it";
                 filling.put(name, message);
                 if (problems.raise(ProblemKind.BRIDGE_DEAD_LETTERS_FILLING, name, message)) {
                     LOG.warn("Mapping {}: {}", name, message);

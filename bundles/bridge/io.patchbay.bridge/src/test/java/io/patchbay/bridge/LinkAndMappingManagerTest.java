@@ -249,6 +249,29 @@ class LinkAndMappingManagerTest {
         assertThat(received).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"drop_newest", "drop_oldest", "slow_publisher"})
+    void replaysIntoFullQueueWithoutDroppingEvents(String whenFull) throws Exception {
+        var json = new HashMap<>(ordersMapping("exact", TOPIC, "").json());
+        json.put("queue", Map.of("bytes_max", 1 << 20, "when_full", whenFull));
+        apply(MappingSpec.read(json));
+        RunningMapping mapping = bridges.mapping("orders").orElseThrow();
+        Payload large = Payload.of("x".repeat(300_000));
+        sendResult = CompletableFuture.completedFuture(SendResult.invalid("rejected"));
+        for (int i = 0; i < 4; i++) {
+            realm.publish(TOPIC, 1, large).join();
+            int expected = i + 1;
+            await(() -> mapping.stats.failed.sum() == expected);
+        }
+        sendResult = CompletableFuture.completedFuture(SendResult.unavailable("down"));
+        realm.publish(TOPIC, 1, large).join();
+
+        assertThat(mapping.replay(List.of())).isEqualTo(4);
+
+        assertThat(mapping.queueDepth().size()).isEqualTo(5);
+        assertThat(mapping.stats.droppedFull.sum()).isZero();
+    }
+
     @Test
     void stopsUpdatedMappingsConcurrently() throws Exception {
         apply(ordersMapping("exact", TOPIC, "old "), copy(ordersMapping("exact", TOPIC, "old ")));

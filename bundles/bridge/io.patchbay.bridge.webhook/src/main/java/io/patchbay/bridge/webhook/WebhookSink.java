@@ -144,7 +144,8 @@ final class WebhookSink implements Sink {
         }
         return switch (exception.reason()) {
             case TIMEOUT -> SendResult.timedOut(cause);
-            case CLOSED, TOO_LARGE, WRONG_PROTOCOL -> SendResult.failed(cause);
+            case TOO_LARGE, WRONG_PROTOCOL -> SendResult.failed(cause);
+            // Includes a closed connection, which is how a TCP proxy reports a stopped server.
             default -> SendResult.unavailable(cause);
         };
     }
@@ -168,10 +169,12 @@ final class WebhookSink implements Sink {
                     case 408, 504 -> Effect.TIMED_OUT;
                     default -> status / 100 == 5 ? Effect.UNKNOWN : Effect.NONE;
                 };
-        if (effect != Effect.NONE || status == 425 || status == 429) {
-            retryAfter(response).ifPresent(delay -> link.throttle().extend(cause, delay));
+        Duration delay = retryAfter(response).orElse(Duration.ZERO);
+        // Any other status concerns only its record, and a pause would stop that record's timeout.
+        if (kind == Kind.UNAVAILABLE && delay.isPositive()) {
+            link.throttle().extend(cause, delay);
         }
-        return new SendResult.Failure(kind, effect, cause, Duration.ZERO);
+        return new SendResult.Failure(kind, effect, cause, delay);
     }
 
     /** Parses seconds or a date (RFC 9110 section 10.2.3). Ignores a time that is not ahead. */

@@ -247,6 +247,17 @@ class WebhookConnectorTest {
     }
 
     @Test
+    void delaysOnlyTheRecordForRetryAfterOfAFailedStatus() throws Exception {
+        status = 500;
+        retryAfter = "3600";
+        var failure = (SendResult.Failure) send(record("orders"));
+        status = 204;
+
+        assertThat(failure.delay()).isEqualTo(Duration.ofHours(1));
+        assertThat(kind(send(record("of-another-mapping")))).isEqualTo("ACCEPTED");
+    }
+
+    @Test
     void rejectsEvaluatedMethodThatIsNoString() throws Exception {
         var record =
                 new BridgeRecord("1", "t", null, List.of(), null, null, 0, Dict.of("method", 7L));

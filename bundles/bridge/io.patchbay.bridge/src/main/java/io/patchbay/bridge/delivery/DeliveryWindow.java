@@ -224,7 +224,7 @@ public final class DeliveryWindow<T> {
         queue.unsent = delivery.next;
         queue.inFlight++;
         countFailedTime(queue, now);
-        delivery.isRetry = queue.failure != null;
+        delivery.isRetry = queue.failure != null || queue.failedNanos > 0;
         pacer.onSend(delivery, now);
         enqueueIfReady(queue);
         return delivery;
@@ -469,7 +469,15 @@ public final class DeliveryWindow<T> {
     }
 
     private void enqueueIfReady(KeyQueue<T> queue) {
-        if (!queue.isEnqueued && queue.canSend()) {
+        if (queue.isEnqueued || !queue.canSend()) {
+            return;
+        }
+        if (queue.failedNanos > 0 && maxInFlightPerKey == 1) {
+            // Sent like a retry, so that keys which hang and have given up do not take all slots.
+            queue.state = State.BACKING_OFF;
+            queue.retryAtNanos = clock.getAsLong();
+            backingOff.add(queue);
+        } else {
             queue.isEnqueued = true;
             ready.add(queue);
         }
@@ -491,7 +499,12 @@ public final class DeliveryWindow<T> {
         if (oldest == null || failure == null || !mustEvict(queue, now)) {
             return;
         }
-        String cause = "evicted, because the broker cannot wait: " + failure.cause();
+        String limit =
+                isUsedUp()
+                        ? "the window is used up"
+                        : "more than " + owner.maxWaitingRecords() + " records wait";
+        String cause =
+                "evicted, because the broker cannot wait and " + limit + ": " + failure.cause();
         if (queue.state == State.BACKING_OFF) {
             deadLetter(oldest, cause);
             advance(queue, now);
@@ -571,6 +584,12 @@ public final class DeliveryWindow<T> {
 
     public boolean hasStuckRecords() {
         return !stuck.isEmpty();
+    }
+
+    /** Returns whether a further record of the key would wait behind one that is being retried. */
+    public boolean isStuck(OrderingKey key) {
+        KeyQueue<T> queue = queues.get(key);
+        return queue != null && queue.failure != null;
     }
 
     /** Ends retries and evictions, because the mapping is stopping. */

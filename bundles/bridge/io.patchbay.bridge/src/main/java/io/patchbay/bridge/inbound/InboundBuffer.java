@@ -71,8 +71,11 @@ final class InboundBuffer {
         }
     }
 
-    /** Returns whether the source waits for memory for its next record. */
-    boolean isRefusing() {
+    /**
+     * Returns whether the source waits for memory for its next record. Takes the lock, because a
+     * successful reservation also sets the callback for a moment.
+     */
+    synchronized boolean isRefusing() {
         return refused.get() != null;
     }
 

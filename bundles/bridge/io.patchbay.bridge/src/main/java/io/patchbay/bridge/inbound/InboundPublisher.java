@@ -109,6 +109,8 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     private volatile String pauseCause = "";
     private volatile long lastResultNanos;
     private volatile boolean isAwaitingResults;
+    private volatile boolean lacksRoomForDeadLetters;
+
     private volatile long oldestTimestamp;
     private volatile int maxWaitingRecords;
 
@@ -307,6 +309,9 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
                 || !isRoutingReady.getAsBoolean()) {
             return "";
         }
+        if (lacksRoomForDeadLetters) {
+            return "waiting for room for dead letters";
+        }
         Stall stall = stall();
         return stall != null ? stall.description() : pauseCause;
     }
@@ -347,6 +352,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             buffer.resumeIfBelowLimit(); // they may keep it more than half full indefinitely
         }
         isAwaitingResults = window.inFlight() > 0;
+        lacksRoomForDeadLetters = !deadLetters.hasRoom();
         PendingRecord oldest = window.oldest();
         oldestTimestamp =
                 oldest == null
@@ -438,7 +444,12 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
             deadLetter(pending, pending.deadLetterCause);
             return;
         }
-        window.add(OrderingKey.of(pending.record), nextSequence++, pending);
+        OrderingKey key = OrderingKey.of(pending.record);
+        if (pending.isReplay && window.isStuck(key)) {
+            giveBack(pending, new IOException("another record of its key is being retried"));
+        } else {
+            window.add(key, nextSequence++, pending);
+        }
     }
 
     private void attempt(Delivery<PendingRecord> delivery) {

@@ -24,8 +24,8 @@ final class HealthMonitor {
 
     private Counts latest;
 
-    /** Whether a record has been delivered since the last dead letter. */
-    private boolean isRecovering;
+    /** The number of dead letters at the last delivery. */
+    private long failedBeforeDelivery;
 
     private long finished;
     private long lostBySubscribers;
@@ -51,6 +51,7 @@ final class HealthMonitor {
         this.stats = stats;
         this.latest = new Counts(now, stats.delivered.sum(), stats.failed.sum());
         this.history.add(latest);
+        this.failedBeforeDelivery = latest.failed;
         this.lostBySubscribers = stats.lostBySubscribers.sum();
         this.lastProgressNanos = now;
         this.lastRunningNanos = now;
@@ -108,27 +109,27 @@ final class HealthMonitor {
     }
 
     /**
-     * Returns whether a tenth of the last minute's records have become dead letters. The period is
-     * longer while nothing is delivered, so that a mapping with little traffic is reported too.
+     * Returns whether a tenth of the last minute's records have become dead letters, or the latest
+     * few, so that a mapping with little traffic is reported too.
      */
     private boolean updateDeadLetters(boolean hasDeadLetters, long now) {
         var counts = new Counts(now, stats.delivered.sum(), stats.failed.sum());
-        isRecovering =
-                counts.delivered > latest.delivered
-                        || (isRecovering && counts.failed == latest.failed);
+        if (counts.delivered > latest.delivered || !hasDeadLetters) {
+            failedBeforeDelivery = counts.failed;
+        }
         latest = counts;
         if (!hasDeadLetters) {
             history.clear();
         }
-        if (history.isEmpty()
-                || (isRecovering && now - history.getLast().nanos >= COUNTS_INTERVAL_NANOS)) {
+        if (history.isEmpty() || now - history.getLast().nanos >= COUNTS_INTERVAL_NANOS) {
             history.add(counts);
         }
-        while (isRecovering && now - history.getFirst().nanos > MINUTE_NANOS) {
+        while (now - history.getFirst().nanos > MINUTE_NANOS) {
             history.removeFirst();
         }
         long failed = counts.failed - history.getFirst().failed;
         long delivered = counts.delivered - history.getFirst().delivered;
-        return failed >= MIN_DEAD_LETTERS && 10 * failed >= failed + delivered;
+        return (failed >= MIN_DEAD_LETTERS && 10 * failed >= failed + delivered)
+                || counts.failed - failedBeforeDelivery >= MIN_DEAD_LETTERS;
     }
 }

@@ -22,6 +22,7 @@ import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.ConversionMemory;
+import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.bridge.support.SerialTask;
@@ -438,10 +439,18 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                 events.add(event.get().withCurrentTimestamp());
             }
         }
+        OutboxWorker worker = activeWorker;
         try {
-            enqueue(events).join();
+            if (worker != null && outbox instanceof DurableOutbox queue && !events.isEmpty()) {
+                // Beyond the limit, because a full queue drains only once there is room for dead
+                // letters.
+                worker.takeOver(queue, events).toCompletableFuture().join();
+            } else {
+                enqueue(events).join();
+            }
         } catch (CompletionException e) {
-            throw new IOException("failed to enqueue the replayed events", e);
+            throw new IOException(
+                    "failed to enqueue the replayed events: " + ErrorMessages.describe(e), e);
         }
         return deadLetters.remove(replayed);
     }

@@ -242,7 +242,10 @@ final class OutboxDispatcher {
     long poll() throws IOException {
         isSlotRefused = false;
         boolean isBusy = processCompletions();
-        deadLetters.skipIfRequested(window);
+        if (yieldedStall == null || window.hasStuckRecords()) {
+            deadLetters.skipIfRequested(
+                    window); // otherwise the stuck records are not in the window now
+        }
         if (!deadLetters.hasRoom()) {
             onFailure(SendResult.unavailable("waiting for room for dead letters"));
         }

@@ -113,9 +113,9 @@ final class OutboxWorker implements AutoCloseable {
     }
 
     /**
-     * Writes the events of another node regardless of the size limit, ahead of any batch that waits
-     * for capacity. Blocks until they are written, so that the caller's next size check includes
-     * them.
+     * Writes the events of another node, or replayed ones, regardless of the size limit, ahead of
+     * any batch that waits for capacity. Blocks until they are written, so that the caller's next
+     * size check includes them.
      *
      * @return a stage that completes when the events are replicated
      */

@@ -328,6 +328,19 @@ class DeliveryWindowTest implements DeliveryWindow.Owner<Integer> {
     }
 
     @Test
+    void hangingKeysThatHaveGivenUpLeaveSlotsToOthers() {
+        open(21, 0);
+        latency = record -> record % 21 == 0 ? MILLI : 2 * TIMEOUT;
+        run(21 * 200, 2 * 3600);
+        assertThat(deadLetters).isNotEmpty();
+        assertThat(delivered).hasSize(200);
+
+        run(21 * 100, 1);
+
+        assertThat(delivered).hasSize(300);
+    }
+
+    @Test
     void keepsBacklogOfSlowReceiverThatFailsOnceIfSourceCannotWait() {
         open(1, 0);
         maxWaiting = 10;

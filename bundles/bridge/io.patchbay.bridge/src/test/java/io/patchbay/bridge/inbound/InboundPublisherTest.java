@@ -200,6 +200,29 @@ class InboundPublisherTest {
     }
 
     @Test
+    void refusesReplayAtOnceWhileItsKeyIsStuck() throws Exception {
+        open(PUBLISH);
+        var unused = accept("1");
+        route(new WampException(WampException.QUOTA_EXCEEDED, Payload.EMPTY));
+        awaitRequests(1);
+        var record =
+                new BridgeRecord(
+                        "2",
+                        "com.example",
+                        null,
+                        List.of(),
+                        "2".getBytes(UTF_8),
+                        null,
+                        0,
+                        Dict.EMPTY);
+
+        assertThat(publisher.replay(record))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("is being retried");
+    }
+
+    @Test
     void callsSequentiallyAndDrainsFilteredRecords() throws Exception {
         open(CALL);
         accept("1");

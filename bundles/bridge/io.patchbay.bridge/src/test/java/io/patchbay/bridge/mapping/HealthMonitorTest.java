@@ -50,6 +50,13 @@ class HealthMonitorTest {
     }
 
     @Test
+    void oldDeliveriesDoNotHideNewDeadLetters() {
+        assertThat(after(1, 1500, 1)).isEqualTo(State.RUNNING);
+        assertThat(after(2, 0, 1)).isEqualTo(State.RUNNING);
+        assertThat(after(80, 0, 80)).isEqualTo(State.DEGRADED);
+    }
+
+    @Test
     void forgetsDeadLettersOnceAllAreReplayedOrPurged() {
         assertThat(after(1, 0, 5)).isEqualTo(State.DEGRADED);
         var emptied = new HealthMonitor.Sample(false, "", "", false, false);

@@ -201,7 +201,7 @@ public final class IntegrationCommands {
                                         "Make dead letters of the records that are being retried.")
                                 .onAllNodes()
                                 .example("orders")
-                                .done("Records skipped: {result}. They are now dead letters."),
+                                .done("Records skipped and stored as dead letters: {result}"),
                         delete("delete", MAPPING, "Delete a mapping.")
                                 .example("orders")
                                 .confirm("Delete mapping {mapping}?")

@@ -63,7 +63,7 @@ public final class NodeCommands {
                 get("problems", "/problems", "List the problems of all nodes.")
                         .onAllNodes()
                         .exchange(call -> Nodes.rows(call, call.send("GET")))
-                        .columns("node", "severity", "kind", "subject", "since", "message"),
+                        .columns("node", "severity", "kind", "subject", "since", "message", "fix"),
                 get("conflicts", "/cluster/conflicts", "List the records with concurrent versions.")
                         .onNode()
                         .columns("map", "key", "versions"));
