@@ -21,10 +21,14 @@ import java.util.Map;
 public final class Dict implements HeapSized {
     public static final Dict EMPTY = new Dict(Map.of());
 
+    /** Empty only in {@link #EMPTY}. Not wrapped, because every message looks up several keys. */
     private final Map<String, Object> entries;
 
     /** Computed lazily; zero until then. */
     private int heapSize;
+
+    /** Computed lazily, because an in-process publisher can use the same options many times. */
+    private @Nullable Dict custom;
 
     private Dict(Map<String, Object> entries) {
         this.entries = entries;
@@ -32,7 +36,7 @@ public final class Dict implements HeapSized {
 
     /** Wraps a map without copying it. The map must not be modified afterwards. */
     public static Dict of(Map<String, Object> entries) {
-        return entries.isEmpty() ? EMPTY : new Dict(Collections.unmodifiableMap(entries));
+        return entries.isEmpty() ? EMPTY : new Dict(entries);
     }
 
     public static Dict of(String key, Object value) {
@@ -48,6 +52,9 @@ public final class Dict implements HeapSized {
 
     /** Returns a copy with the entry added or replaced. */
     public Dict with(String key, Object value) {
+        if (value.equals(entries.get(key))) {
+            return this;
+        }
         var copy = new LinkedHashMap<>(entries);
         copy.put(key, value);
         return of(copy);
@@ -64,14 +71,14 @@ public final class Dict implements HeapSized {
     }
 
     public boolean isEmpty() {
-        return entries.isEmpty();
+        return this == EMPTY;
     }
 
     /** Takes linear time on the first call. */
     @Override
     public long heapSize() {
         int size = heapSize;
-        if (size == 0 && !entries.isEmpty()) {
+        if (size == 0 && !isEmpty()) {
             size = (int) Math.min(DecodeBudget.sizeOf(entries), Integer.MAX_VALUE);
             heapSize = size;
         }
@@ -85,12 +92,12 @@ public final class Dict implements HeapSized {
 
     /** Returns an unmodifiable view of the entries. */
     public Map<String, Object> asMap() {
-        return entries;
+        return isEmpty() ? entries : Collections.unmodifiableMap(entries);
     }
 
     /** Returns the raw value, or {@code null} if the key is absent. */
     public @Nullable Object get(String key) {
-        return entries.isEmpty() ? null : entries.get(key);
+        return isEmpty() ? null : entries.get(key);
     }
 
     /**
@@ -99,10 +106,16 @@ public final class Dict implements HeapSized {
      * those of an {@link OpaquePayload}.
      */
     public Dict custom() {
-        if (entries.isEmpty()) {
-            return EMPTY;
+        Dict known = custom;
+        if (known == null) {
+            known = selectCustom();
+            custom = known;
         }
-        var custom = new LinkedHashMap<String, Object>();
+        return known;
+    }
+
+    private Dict selectCustom() {
+        var selected = new LinkedHashMap<String, Object>();
         entries.forEach(
                 (key, value) -> {
                     if (key.startsWith("_")
@@ -110,10 +123,10 @@ public final class Dict implements HeapSized {
                             || key.startsWith("ppt_")
                             || (OpaquePayload.isAttribute(key)
                                     && OpaquePayload.isAnnounced(this))) {
-                        custom.put(key, value);
+                        selected.put(key, value);
                     }
                 });
-        return of(custom);
+        return of(selected);
     }
 
     public boolean bool(String key, boolean defaultValue) {

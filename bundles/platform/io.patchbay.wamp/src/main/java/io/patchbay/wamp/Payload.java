@@ -39,6 +39,9 @@ public final class Payload implements HeapSized {
     private final List<Object> args;
     private final Map<String, Object> kwargs;
 
+    /** Caches {@link #heapSize}, or is 0. A race only repeats the computation. */
+    private int decodedSize;
+
     private Payload(
             @Nullable Format format,
             byte[] bytes,
@@ -118,9 +121,19 @@ public final class Payload implements HeapSized {
     /** Returns the estimated heap size in bytes. Takes linear time for decoded values. */
     @Override
     public long heapSize() {
-        return format == null && count > 0
-                ? DecodeBudget.sizeOf(args) + DecodeBudget.sizeOf(kwargs)
-                : length;
+        if (format != null || count == 0) {
+            return length;
+        }
+        int size = decodedSize;
+        if (size == 0) {
+            size =
+                    (int)
+                            Math.min(
+                                    DecodeBudget.sizeOf(args) + DecodeBudget.sizeOf(kwargs),
+                                    Integer.MAX_VALUE);
+            decodedSize = size;
+        }
+        return size;
     }
 
     /** Returns an equivalent payload that does not borrow a buffer. Encoded bytes are copied. */

@@ -42,8 +42,8 @@ public interface LocalSession extends Session, AutoCloseable {
 
     /**
      * Like {@link #publish}, but first evaluates a condition on the session's thread, after all
-     * earlier requests have been routed or refused. A publisher that does not wait for each
-     * acknowledgement can thus keep an event from overtaking one that was refused.
+     * earlier conditional publications have been routed or refused. A publisher that does not wait
+     * for each acknowledgement can thus keep an event from overtaking one that was refused.
      *
      * <p>These publications are subject to back-pressure like those of a network client: they wait,
      * in order among themselves, while a subscriber is congested. The caller must limit how many

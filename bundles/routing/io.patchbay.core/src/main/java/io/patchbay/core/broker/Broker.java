@@ -566,7 +566,7 @@ public final class Broker {
                         validator.trace().step(TraceStep.Kind.ANSWERED, "published");
                     }
                 };
-        stored.whenComplete((done, failure) -> session.loop().execute(respond));
+        session.loopState().executeAfter(stored, respond);
     }
 
     /** Builds the {@code EVENT.Details} common to all subscribers. */

@@ -90,24 +90,27 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) imp
      */
     static SubscriberFilter of(Dict options) {
         var lists = new ArrayList<FilterList>();
+        Map<String, Object> given = options.asMap();
         for (Attribute attribute : Attribute.values()) {
-            add(lists, options, attribute, false);
-            add(lists, options, attribute, true);
+            if (given.containsKey(attribute.excludeOption)) {
+                lists.add(readList(options, attribute, false));
+            }
+            if (given.containsKey(attribute.eligibleOption)) {
+                lists.add(readList(options, attribute, true));
+            }
         }
         return lists.isEmpty() ? ALL : new SubscriberFilter(List.copyOf(lists), 0);
     }
 
-    private static void add(
-            List<FilterList> lists, Dict options, Attribute attribute, boolean isEligibleList) {
+    private static FilterList readList(Dict options, Attribute attribute, boolean isEligibleList) {
         String option = attribute.option(isEligibleList);
-        if (options.has(option)) {
-            boolean isById = attribute == Attribute.SESSION;
-            Set<Long> sessions = isById ? new HashSet<>(options.ids(option)) : Set.of();
-            var names = isById ? AuthNameList.NONE : AuthNameList.of(options.strings(option));
-            lists.add(new FilterList(attribute, isEligibleList, sessions, names));
-        } else if (options.asMap().containsKey(option)) { // null must not disable the filter
+        if (!options.has(option)) { // null must not disable the filter
             throw InvalidOptionException.forNullValue(option, "a list");
         }
+        boolean isById = attribute == Attribute.SESSION;
+        Set<Long> sessions = isById ? new HashSet<>(options.ids(option)) : Set.of();
+        var names = isById ? AuthNameList.NONE : AuthNameList.of(options.strings(option));
+        return new FilterList(attribute, isEligibleList, sessions, names);
     }
 
     /** Returns whether the PUBLISH option is an eligible or exclude list. */

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +35,8 @@ import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -70,9 +71,13 @@ final class LocalClient extends InProcessSession implements LocalSession {
     private final Map<Long, List<Listener>> subscriptions = new HashMap<>();
 
     /**
-     * The conditional publications that wait because of back-pressure. Their caller bounds them.
+     * The conditional publications that wait for the loop or because of back-pressure. Any thread
+     * adds them, and bounds them.
      */
-    private final Queue<Runnable> deferred = new ArrayDeque<>(0);
+    private final Queue<Runnable> deferred = new ConcurrentLinkedQueue<>();
+
+    /** Whether a task will take the next deferred publication, so that it needs none of its own. */
+    private final AtomicBoolean isSendScheduled = new AtomicBoolean();
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -233,12 +238,19 @@ final class LocalClient extends InProcessSession implements LocalSession {
                 };
         var request = new Request();
         CompletionStage<Long> result = request.response.thenApply(LocalClient::publicationId);
-        session.execute(
-                () -> {
-                    deferred.add(() -> request.start(sender));
-                    sendDeferred();
-                });
+        deferred.add(() -> request.start(sender));
+        scheduleSend();
         return result;
+    }
+
+    private void scheduleSend() {
+        if (!isSendScheduled.get() && !isSendScheduled.getAndSet(true)) {
+            session.execute(
+                    () -> {
+                        isSendScheduled.set(false);
+                        sendDeferred();
+                    });
+        }
     }
 
     private static long publicationId(Message response) {
@@ -251,7 +263,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
         while ((pauses <= 0 || hasEnded) && !deferred.isEmpty()) {
             deferred.remove().run();
             if (!deferred.isEmpty() && !hasEnded && tasks.isTurnOver()) {
-                session.execute(this::sendDeferred);
+                scheduleSend();
                 return;
             }
         }
@@ -571,7 +583,7 @@ final class LocalClient extends InProcessSession implements LocalSession {
     @Override
     public void resume() {
         if (--pauses <= 0 && !deferred.isEmpty()) {
-            session.execute(this::sendDeferred);
+            scheduleSend();
         }
     }
 

@@ -7,6 +7,11 @@ import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -29,6 +34,9 @@ public final class LoopState {
     private final IncrementalTaskQueue incrementalTasks;
     private final OrderedTasks orderedTasks;
     private final FanOutQueue fanOuts = new FanOutQueue(this);
+
+    /** The tasks that wait for each future. Confined to the event loop. */
+    private final Map<CompletableFuture<?>, List<Runnable>> continuations = new HashMap<>();
 
     /** The weight of the queued hand-offs that are not charged to their realms. */
     private final AtomicLong backlog = new AtomicLong();
@@ -93,6 +101,22 @@ public final class LoopState {
      */
     public void execute(Uri realm, Runnable task) {
         loop.execute(() -> runOrQueue(realm, task));
+    }
+
+    /**
+     * Queues a task on this event loop once a future is done. The tasks of one future, such as the
+     * acknowledgements of one disk write, run in order after a single wake-up. Requires the event
+     * loop.
+     */
+    public void executeAfter(CompletableFuture<?> future, Runnable task) {
+        List<Runnable> tasks = continuations.computeIfAbsent(future, it -> new ArrayList<>(1));
+        tasks.add(task);
+        if (tasks.size() == 1) {
+            future.whenComplete(
+                    (result, failure) ->
+                            loop.execute(
+                                    () -> continuations.remove(future).forEach(Runnable::run)));
+        }
     }
 
     /** Like {@link #execute}, on this event loop. Runs the task at once if the realm has time. */
