@@ -177,7 +177,7 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
                 Map.entry(request.isCall() ? "procedure" : "topic", request.target().toString()),
                 Map.entry("args", request.payload().values().args()),
                 Map.entry("kwargs", request.payload().values().kwargs()),
-                Map.entry("options", request.options().asMap()));
+                Map.entry("options", request.options().without("acknowledge").asMap()));
     }
 
     /** Returns the key or value of a sample. REST callers can give binary data only in Base64. */

@@ -39,6 +39,16 @@ import java.util.concurrent.TimeoutException;
  */
 public final class InboundConverter {
     private static final String RECORD = "record";
+    private static final List<String> FIELDS =
+            List.of(
+                    "id",
+                    "topic",
+                    "key",
+                    "headers",
+                    "header_list",
+                    "value",
+                    "timestamp",
+                    "details");
     private static final String CALL = "wamp_call";
     private static final List<String> PUBLISH_KEYS =
             List.of("type", "realm", "topic", "args", "kwargs", "options");
@@ -77,6 +87,15 @@ public final class InboundConverter {
     private final Optional<String> authid;
     private final Optional<ReplyConverter> replies;
     private final boolean mirrorsRetained;
+
+    /** The fields of the variable that the expressions read. */
+    private final List<String> usedFields;
+
+    /** Those that the filter reads. The others are decoded only for a record that passes it. */
+    private final List<String> filterFields;
+
+    /** The options of the last publication that depended only on the path of its record. */
+    private Dict reusableOptions = Dict.EMPTY;
 
     /** The publication or call produced from a record. */
     public record Request(boolean isCall, Uri target, Dict options, Payload payload) {
@@ -132,7 +151,10 @@ public final class InboundConverter {
         Object retain = action.getSection("options").value(RETAIN);
         mirrorsRetained = !isCall && retain != null && !Boolean.FALSE.equals(retain);
         var expressions = new ExpressionCompiler(context.templates().variables(), Set.of(RECORD));
+        filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
+        filterFields = TemplateContext.usedFields(expressions, RECORD, FIELDS);
         realm = action.getString("realm");
+
         target =
                 isCall || action.has(targetKey)
                         ? expressions.compile(action.getString(targetKey), "/action/" + targetKey)
@@ -145,7 +167,7 @@ public final class InboundConverter {
         args = expressions.compile(positional, "/action/args");
         kwargs = expressions.compile(action.getSection("kwargs").asMap(), "/action/kwargs");
         options = expressions.compile(action.getSection("options").asMap(), "/action/options");
-        filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
+
         if (args.isConstant() && !(args.evaluate(Map.of()) instanceof List)) {
             throw action.invalid("args", "an array");
         }
@@ -154,6 +176,7 @@ public final class InboundConverter {
         }
         encoding = context.open(EncodingSpec.ofValues(spec));
         keyEncoding = context.openKeyEncoding(spec);
+        usedFields = TemplateContext.usedFields(expressions, RECORD, FIELDS);
     }
 
     /** Rejects a template whose fixed text makes the URI invalid or reserved for every record. */
@@ -250,8 +273,8 @@ public final class InboundConverter {
             return null;
         }
         try {
-            Map<String, Object> scope = Map.of(RECORD, templateFields(record, budget));
-            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
+            Map<String, Object> scope = scopeUnlessFiltered(record, budget);
+            if (scope == null) {
                 context.stats().filtered.increment();
                 return null;
             }
@@ -277,8 +300,9 @@ public final class InboundConverter {
             return null;
         }
         try {
-            Map<String, Object> scope = Map.of(RECORD, templateFields(record, budget));
-            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
+            Map<String, Object> scope = scopeUnlessFiltered(record, budget);
+            if (scope == null) {
+
                 return null;
             }
             Request request = toRequest(record, scope, budget);
@@ -308,25 +332,40 @@ public final class InboundConverter {
         if (uri.isReserved() && !isConstantProcedure) {
             throw new ConversionException("the target URI '" + uri + "' is reserved");
         }
-        Map<String, Object> requestOptions = JsonValues.toMap(options.evaluate(scope, budget));
-        if (!requestOptions.containsKey(TraceHeaders.PARENT_OPTION)) {
-            requestOptions.putAll(
-                    TraceHeaders.toOptions(
-                            record.headerText(TraceHeaders.PARENT),
-                            record.headerText(TraceHeaders.STATE)));
-        }
-        if (!isCall) {
-            String path = context.loopDetector().inboundPath(record);
-            requestOptions.put(LoopDetector.DETAIL, path);
-        }
+        Dict requestOptions = toOptions(record, scope, budget);
         boolean isClear =
                 !isCall
                         && record.payload() == null
                         && Boolean.TRUE.equals(requestOptions.get(RETAIN));
-        if (isClear) {
-            requestOptions.put(RETAINED_CLEAR, true);
+        return new Request(
+                isCall,
+                uri,
+                isClear ? requestOptions.with(RETAINED_CLEAR, true) : requestOptions,
+                toPayload(scope, isClear, budget));
+    }
+
+    /** Returns the same instance as long as nothing changes, which keeps its computed size. */
+    private Dict toOptions(BridgeRecord record, Map<String, Object> scope, DecodeBudget budget) {
+        String path = isCall ? "" : context.loopDetector().inboundPath(record);
+        boolean isReusable = options.isConstant() && record.lastHeader(TraceHeaders.PARENT) == null;
+        if (isReusable && path.equals(reusableOptions.get(LoopDetector.DETAIL))) {
+            return reusableOptions;
         }
-        return new Request(isCall, uri, Dict.of(requestOptions), toPayload(scope, isClear, budget));
+        Map<String, Object> values = JsonValues.toMap(options.evaluate(scope, budget));
+        if (!values.containsKey(TraceHeaders.PARENT_OPTION)) {
+            values.putAll(
+                    TraceHeaders.toOptions(
+                            record.headerText(TraceHeaders.PARENT),
+                            record.headerText(TraceHeaders.STATE)));
+        }
+        if (isCall) {
+            return Dict.of(values);
+        }
+        values.put(LoopDetector.DETAIL, path);
+        values.put("acknowledge", true); // or the session would copy the options to add it
+        Dict result = Dict.of(values);
+        reusableOptions = isReusable ? result : reusableOptions;
+        return result;
     }
 
     /** A clear must take effect even if the templates read fields of its null value. */
@@ -345,34 +384,45 @@ public final class InboundConverter {
         }
     }
 
-    /** Returns the value of the {@code record} template variable. */
-    private Map<String, Object> templateFields(BridgeRecord record, DecodeBudget budget)
-            throws ConversionException {
-        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(8);
-        fields.put("id", record.id());
-        fields.put("topic", record.topic());
-        put(
-                fields,
-                "key",
-                record.key() == null
-                        ? null
-                        : keyEncoding.read(record.topic(), record.key(), budget));
-        fields.put("headers", RecordFields.toMap(record.headers()));
-        fields.put("header_list", RecordFields.toList(record.headers()));
-        put(
-                fields,
-                "value",
-                record.payload() == null
-                        ? null
-                        : encoding.read(record.topic(), record.payload(), budget));
-        fields.put("timestamp", record.timestamp());
-        fields.put("details", record.options().asMap());
-        return fields;
+    /** Returns the {@code record} variable, or {@code null} if the filter discards the record. */
+    @SuppressWarnings("NullAway") // document values may be null
+    private @Nullable Map<String, Object> scopeUnlessFiltered(
+            BridgeRecord record, DecodeBudget budget) throws ConversionException {
+        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(usedFields.size());
+        Map<String, Object> scope = Map.of(RECORD, fields);
+        for (String name : filterFields) {
+            fields.put(name, field(name, record, budget));
+        }
+        if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
+            return null;
+        }
+        for (String name : usedFields) {
+            // Added again, so that the order of the fields does not depend on the filter.
+            fields.put(
+                    name,
+                    fields.containsKey(name) ? fields.remove(name) : field(name, record, budget));
+        }
+        return scope;
     }
 
-    @SuppressWarnings("NullAway") // document values may be null
-    private static void put(Map<String, Object> map, String name, @Nullable Object value) {
-        map.put(name, value);
+    private @Nullable Object field(String name, BridgeRecord record, DecodeBudget budget)
+            throws ConversionException {
+        return switch (name) {
+            case "id" -> record.id();
+            case "topic" -> record.topic();
+            case "key" ->
+                    record.key() == null
+                            ? null
+                            : keyEncoding.read(record.topic(), record.key(), budget);
+            case "headers" -> RecordFields.toMap(record.headers());
+            case "header_list" -> RecordFields.toList(record.headers());
+            case "value" ->
+                    record.payload() == null
+                            ? null
+                            : encoding.read(record.topic(), record.payload(), budget);
+            case "timestamp" -> record.timestamp();
+            default -> record.options().asMap();
+        };
     }
 
     @SuppressWarnings("unchecked") // every element is an Object

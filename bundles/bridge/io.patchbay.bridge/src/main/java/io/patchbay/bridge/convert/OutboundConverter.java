@@ -30,11 +30,21 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Converts WAMP events to broker records according to a mapping. Not thread-safe. */
 public final class OutboundConverter {
     private static final String EVENT = "event";
+    private static final List<String> FIELDS =
+            List.of(
+                    "realm",
+                    "topic",
+                    "publication_id",
+                    "details",
+                    "args",
+                    "kwargs",
+                    "ingestion_timestamp");
     private static final String OPTIONS = "options";
     private static final String TOMBSTONES = "tombstones";
 
@@ -51,6 +61,10 @@ public final class OutboundConverter {
     private final List<RecordHeader> secretHeaders = new ArrayList<>();
     private final Template dynamicOptions;
     private final Map<String, Object> constantOptions = new LinkedHashMap<>();
+
+    /** The fields of the variable that the expressions read. */
+    private final List<String> usedFields;
+
     private @Nullable Format format;
     private @Nullable ValueReader reader;
 
@@ -88,6 +102,7 @@ public final class OutboundConverter {
         dynamicOptions = splitOptions(options.asMap(), expressions);
         encoding = context.open(EncodingSpec.ofValues(spec));
         keyEncoding = context.openKeyEncoding(spec);
+        usedFields = TemplateContext.usedFields(expressions, EVENT, FIELDS);
     }
 
     /** Returns a template for each header, unless one expression produces them all. */
@@ -155,19 +170,9 @@ public final class OutboundConverter {
 
     /** Converts an event, or returns {@code null} if the filter or loop detection discards it. */
     public @Nullable BridgeRecord convert(String id, QueuedEvent event) throws ConversionException {
-        return convert(id, event, true);
-    }
-
-    /** Like {@link #convert}, but counts nothing, because the event will be converted again. */
-    public @Nullable BridgeRecord preview(String id, QueuedEvent event) throws ConversionException {
-        return convert(id, event, false);
-    }
-
-    private @Nullable BridgeRecord convert(String id, QueuedEvent event, boolean isCounted)
-            throws ConversionException {
         var memory = ConversionMemory.outbound();
         try (memory) {
-            return convert(id, event, isCounted, memory.newBudget(), memory.newOutputBudget());
+            return convert(id, event, memory.newBudget(), memory.newOutputBudget());
         } catch (ConversionException e) {
             memory.throwIfRefused();
             throw e;
@@ -175,21 +180,17 @@ public final class OutboundConverter {
     }
 
     private @Nullable BridgeRecord convert(
-            String id,
-            QueuedEvent event,
-            boolean isCounted,
-            DecodeBudget budget,
-            DecodeBudget output)
+            String id, QueuedEvent event, DecodeBudget budget, DecodeBudget output)
             throws ConversionException {
         try {
             Map<String, Object> scope = Map.of(EVENT, templateFields(event, budget));
             if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(scope, budget))) {
-                context.stats().filtered.add(isCounted ? 1 : 0);
+                context.stats().filtered.increment();
                 return null;
             }
             String targetTopic = targetTopic(event, scope, output);
             if (context.loopDetector().isLoop(event.details(), targetTopic)) {
-                context.stats().looped.add(isCounted ? 1 : 0);
+                context.stats().looped.increment();
                 return null;
             }
             Object keyValue = evaluateOutput(key, scope, output);
@@ -254,18 +255,30 @@ public final class OutboundConverter {
 
     /** Returns the value of the {@code event} template variable. */
     private Map<String, Object> templateFields(QueuedEvent event, DecodeBudget budget) {
-        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(7);
-        fields.put("realm", realm);
-        fields.put("topic", event.topic());
-        fields.put("publication_id", event.publication());
-        fields.put("details", event.details().asMap());
-        boolean isLarge = event.payload().heapSize() > PayloadEncoding.Document.MAX_REUSE_BYTES;
-        DecodedPayload payload =
-                LosslessDecoder.decode(
-                        event.payload(), budget, isLarge ? Format::newReader : this::reader);
-        fields.put("args", payload.args());
-        fields.put("kwargs", payload.kwargs());
-        fields.put("ingestion_timestamp", event.timestamp());
+        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(usedFields.size());
+        DecodedPayload payload = null;
+        for (String name : usedFields) {
+            if (payload == null && (name.equals("args") || name.equals("kwargs"))) {
+                boolean isLarge =
+                        event.payload().heapSize() > PayloadEncoding.Document.MAX_REUSE_BYTES;
+                payload =
+                        LosslessDecoder.decode(
+                                event.payload(),
+                                budget,
+                                isLarge ? Format::newReader : this::reader);
+            }
+            fields.put(
+                    name,
+                    switch (name) {
+                        case "realm" -> realm;
+                        case "topic" -> event.topic();
+                        case "publication_id" -> event.publication();
+                        case "details" -> event.details().asMap();
+                        case "args" -> Objects.requireNonNull(payload).args();
+                        case "kwargs" -> Objects.requireNonNull(payload).kwargs();
+                        default -> event.timestamp();
+                    });
+        }
         return fields;
     }
 

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -166,11 +164,10 @@ public interface PayloadEncoding {
         @Override
         public Object read(String topic, byte[] bytes, DecodeBudget budget) {
             budget.charge(2L * bytes.length);
-            try {
-                return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            } catch (CharacterCodingException e) {
-                throw new IllegalArgumentException("the payload is not valid UTF-8", e);
+            if (Utf8.firstInvalid(bytes, 0, bytes.length) >= 0) {
+                throw new IllegalArgumentException("the payload is not valid UTF-8");
             }
+            return new String(bytes, UTF_8);
         }
     }
 

@@ -1,12 +1,15 @@
 package io.patchbay.bridge.convert;
 
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -42,5 +45,26 @@ public record TemplateContext(
                         connection::topicOf,
                         connection::uriOf,
                         connection.hasUrlTopics());
+    }
+
+    /**
+     * Returns those fields of a variable that the compiled expressions read, in the given order.
+     */
+    static List<String> usedFields(
+            ExpressionCompiler expressions, String variable, List<String> fields) {
+        Set<String> paths = expressions.referencedPaths();
+        return fields.stream()
+                .filter(
+                        field ->
+                                paths.stream()
+                                        .anyMatch(
+                                                path ->
+                                                        path.equals(variable)
+                                                                || (path + ".")
+                                                                        .startsWith(
+                                                                                variable + "."
+                                                                                        + field
+                                                                                        + ".")))
+                .toList();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHeader;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ConnectorException;
@@ -34,17 +35,23 @@ import java.util.concurrent.CompletableFuture;
 class InboundConverterTest {
     private static InboundConverter converter(Map<String, Object> action)
             throws InvalidExpressionException {
-        MappingSpec spec =
-                MappingSpec.read(
-                        Map.of(
-                                "name",
-                                "test",
-                                "link",
-                                "mqtt",
-                                "from",
-                                Map.of("topics", "#"),
-                                "action",
-                                action));
+        return converter(action, Map.of());
+    }
+
+    private static InboundConverter converter(Map<String, Object> action, Map<String, Object> more)
+            throws InvalidExpressionException {
+        var json = new HashMap<>(more);
+        json.putAll(
+                Map.of(
+                        "name",
+                        "test",
+                        "link",
+                        "mqtt",
+                        "from",
+                        Map.of("topics", "#"),
+                        "action",
+                        action));
+        MappingSpec spec = MappingSpec.read(json);
         return new InboundConverter(
                 spec,
                 new ConversionContext(
@@ -76,6 +83,33 @@ class InboundConverterTest {
                     .isInstanceOf(ConversionException.class)
                     .hasMessage("the target URI '" + topic + "' is reserved");
         }
+    }
+
+    @Test
+    void decodesValueOnlyAfterTheFilterHasPassed() throws Exception {
+        InboundConverter converter =
+                converter(Map.of("realm", "realm1"), Map.of("filter", "{{record.topic}}"));
+
+        assertThat(convert(converter, record("", "not JSON"))).isNull();
+        assertThatThrownBy(() -> convert(converter, record("a", "not JSON")))
+                .isInstanceOf(ConversionException.class);
+    }
+
+    @Test
+    void doesNotReuseOptionsThatCameFromAnotherRecord() throws Exception {
+        InboundConverter converter = converter(Map.of("realm", "realm1"));
+        var parent =
+                RecordHeader.of(
+                        "traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
+        var traced =
+                new BridgeRecord(
+                        "1", "a", null, List.of(parent), new byte[] {'1'}, null, 0, Dict.EMPTY);
+
+        Dict plain = convert(converter, record("a", "1")).options();
+
+        assertThat(convert(converter, traced).options()).isNotEqualTo(plain);
+        assertThat(convert(converter, record("a", "1")).options()).isSameAs(plain);
+        assertThat(convert(converter, record("b", "1")).options()).isNotEqualTo(plain);
     }
 
     @Test
