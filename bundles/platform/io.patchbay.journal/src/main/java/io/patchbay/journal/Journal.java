@@ -469,6 +469,11 @@ public final class Journal implements AutoCloseable {
         return created;
     }
 
+    /** Sizes the buffer for the records of the next commit, so that it does not grow in steps. */
+    public void expect(int bytes) {
+        batch.ensureWritable(bytes);
+    }
+
     /**
      * Buffers a record for the next {@link #commit}.
      *

@@ -143,6 +143,11 @@ final class PendingRecords {
                 : topic.bytes >= freeBytes && backlog.bytes >= batchBytes;
     }
 
+    /** Senders wait for this, or else all of them would wake for each record that leaves. */
+    private boolean hasAmpleRoom(Topic topic, Backlog backlog) {
+        return 2 * topic.bytes < freeBytes || backlog.bytes < batchBytes;
+    }
+
     private Topic topic(TopicPartition partition) {
         return topics.computeIfAbsent(partition.topic(), name -> new Topic());
     }
@@ -167,7 +172,8 @@ final class PendingRecords {
             return;
         }
         int index = ticket.partition.partition() + 1;
-        boolean wasBlocked = isFull(topic, backlog) || !topic.writable.get(index);
+        boolean wasWritable = topic.writable.get(index);
+        boolean hadAmpleRoom = hasAmpleRoom(topic, backlog);
         topic.writable.set(index, isAccepted);
         backlog.bytes -= ticket.bytes;
         charge(topic, -ticket.bytes);
@@ -175,7 +181,9 @@ final class PendingRecords {
             topic.backlogs.remove(ticket.partition);
             charge(topic, -partitionBytes);
         }
-        if ((wasBlocked && !isFull(topic, backlog)) || backlog.tickets.isEmpty()) {
+        if (!wasWritable
+                || (!hadAmpleRoom && hasAmpleRoom(topic, backlog))
+                || backlog.tickets.isEmpty()) {
             topic.nextChange.countDown();
             topic.nextChange = new CountDownLatch(1);
         }

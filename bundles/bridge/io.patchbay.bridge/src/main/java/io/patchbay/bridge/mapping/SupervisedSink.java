@@ -28,7 +28,9 @@ import java.util.function.BooleanSupplier;
 public final class SupervisedSink implements Sink {
     private static final int MAX_BATCH_SIZE = 512;
     private static final long HEALTH_INTERVAL_NANOS = 5_000_000_000L;
-    private static final long SLOW_BATCH_NANOS = 20_000_000;
+
+    /** The time that a batch should take at most. A busy machine must not make batches small. */
+    private static final long MAX_BATCH_NANOS = 250_000_000;
 
     /** Takes the place of a closed sink, so that it is not closed twice. */
     private static final Sink CLOSED =
@@ -121,8 +123,9 @@ public final class SupervisedSink implements Sink {
                         return true;
                     });
             if (!flush) {
-                boolean isSlow = System.nanoTime() - start > SLOW_BATCH_NANOS;
-                batchSize = isSlow ? 1 : Math.min(2 * batchSize, MAX_BATCH_SIZE);
+                long affordable =
+                        batchSize * MAX_BATCH_NANOS / Math.max(1, System.nanoTime() - start);
+                batchSize = Math.clamp(affordable, 1, Math.min(2 * batchSize, MAX_BATCH_SIZE));
             }
         } catch (Exception e) {
             failure = new ConnectorException(ErrorMessages.describe(e), e);

@@ -52,12 +52,8 @@ final class OutboxDispatcher {
     private static final long MAX_BATCH_NANOS = 50_000_000;
 
     /**
-     * With this many records in flight, the dispatcher lingers to batch events and completions.
-     * Handling them individually costs about 20% more CPU because of lock contention in the broker
-     * client.
+     * How long a pipeline's first result waits for the others, so that each does not cost a step.
      */
-    private static final int LINGER_THRESHOLD = 100;
-
     private static final long LINGER_NANOS = 500_000;
 
     private static final long IDLE_NANOS = 1_000_000_000;
@@ -241,6 +237,9 @@ final class OutboxDispatcher {
     /** Does the work that is due, and returns the nanoseconds until it must be called again. */
     long poll() throws IOException {
         isSlotRefused = false;
+        if (isPipelined && window.inFlight() > 1 && !completions.isEmpty()) {
+            LockSupport.parkNanos(this, LINGER_NANOS);
+        }
         boolean isBusy = processCompletions();
         if (yieldedStall == null || window.hasStuckRecords()) {
             deadLetters.skipIfRequested(
@@ -271,9 +270,7 @@ final class OutboxDispatcher {
             yieldMemory();
             return 0;
         }
-        if (isBusy && window.inFlight() >= LINGER_THRESHOLD) {
-            LockSupport.parkNanos(this, LINGER_NANOS);
-        }
+
         return isBusy ? 0 : idleNanos();
     }
 

@@ -21,7 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +37,16 @@ final class OutboxWorker implements AutoCloseable {
      * resources than all routing on the machine.
      */
     private static final long MIN_WRITE_INTERVAL_NANOS = 2_000_000;
+
+    /**
+     * The average time between the writes of all mappings of the node. Each write books the time of
+     * its mapping's next one, so batches grow with the number of busy mappings, and a mapping that
+     * has been quiet writes at once.
+     */
+    private static final long NODE_WRITE_INTERVAL_NANOS =
+            4_000_000 / Runtime.getRuntime().availableProcessors();
+
+    private static final AtomicLong LAST_BOOKED_NANOS = new AtomicLong(System.nanoTime());
 
     /**
      * How often waiting events are tried again without a signal. The outbox signals freed capacity,
@@ -57,7 +67,7 @@ final class OutboxWorker implements AutoCloseable {
     private volatile boolean isStopping;
     private volatile boolean hasEnded;
     private volatile boolean hasFailed;
-    private long nextWriteNanos = System.nanoTime();
+    private volatile long nextWriteNanos = System.nanoTime();
 
     /** The batch that waits for capacity or disk space, and holds up all others. */
     private @Nullable WaitingBatch waiting;
@@ -89,7 +99,7 @@ final class OutboxWorker implements AutoCloseable {
     }
 
     private void onCapacityFreed() {
-        if (writer.unwrittenEvents() > 0) {
+        if (writer.unwrittenEvents() > 0 && writeDelayNanos() <= 0) {
             wake();
         }
     }
@@ -175,7 +185,7 @@ final class OutboxWorker implements AutoCloseable {
                 waiting = null;
                 write(retried.batch, retried.isInbound);
             }
-            if (canWrite() && writer.hasWork()) {
+            if (canWrite() && writer.hasWork() && (wasStopping || writeDelayNanos() <= 0)) {
                 writeBatches(retried != null && !retried.isInbound && !wasStopping);
             }
             isLast = wasStopping || hasFailed;
@@ -188,9 +198,25 @@ final class OutboxWorker implements AutoCloseable {
             return SerialTask.DONE;
         }
         if (canWrite() && writer.hasNewWork()) {
-            return 0;
+            return Math.max(0, writeDelayNanos());
         }
+
         return writer.hasWork() ? SerialTask.jitter(RECHECK_NANOS) : SerialTask.UNTIL_WOKEN;
+    }
+
+    /** A large batch does not wait, so that waiting never makes the memory run short. */
+    private long writeDelayNanos() {
+        return writer.hasLargeBatch() ? 0 : nextWriteNanos - System.nanoTime();
+    }
+
+    private void bookNextWrite() {
+        long now = System.nanoTime();
+        if (now - nextWriteNanos >= 0) {
+            long booked =
+                    LAST_BOOKED_NANOS.updateAndGet(
+                            last -> now + Math.max(0, last - now) + NODE_WRITE_INTERVAL_NANOS);
+            nextWriteNanos = now + Math.max(booked - now, MIN_WRITE_INTERVAL_NANOS);
+        }
     }
 
     private boolean canWrite() {
@@ -207,8 +233,8 @@ final class OutboxWorker implements AutoCloseable {
 
     /** Writes both batches, or only the inbound one if it has had to wait behind the other. */
     private void writeBatches(boolean isInboundTurn) {
-        LockSupport.parkNanos(this, nextWriteNanos - System.nanoTime());
-        nextWriteNanos = System.nanoTime() + MIN_WRITE_INTERVAL_NANOS;
+        bookNextWrite();
+
         if (!isInboundTurn) {
             Batch pending = writer.takePendingBatch();
             if (!pending.events.isEmpty()) {

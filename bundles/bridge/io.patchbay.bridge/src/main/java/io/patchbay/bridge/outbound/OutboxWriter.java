@@ -5,6 +5,7 @@ import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
+import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.spi.session.EventTaps;
@@ -188,10 +189,10 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             memory.add(event, bytes); // limited by the buffer of the inbound mapping
         }
         unwrittenEvents++;
-        if (batch.events.size() == 1) {
-            if (worker != null && !isInbound) {
-                worker.outbox().failOnStall(batch.stored);
-            }
+        if (batch.events.size() == 1 && worker != null && !isInbound) {
+            worker.outbox().failOnStall(batch.stored);
+        }
+        if (batch.events.size() == 1 || (isLarge(batch.bytes) && !isLarge(batch.bytes - bytes))) {
             wakeWorker();
         }
         return batch.stored;
@@ -236,6 +237,14 @@ public final class OutboxWriter implements EventTaps.TapHandler {
         return needsSpace
                 || !pendingBatch.events.isEmpty()
                 || (heldBatch.events.isEmpty() && !inboundBatch.events.isEmpty());
+    }
+
+    synchronized boolean hasLargeBatch() {
+        return isLarge(pendingBatch.bytes) || isLarge(inboundBatch.bytes);
+    }
+
+    private static boolean isLarge(long bytes) {
+        return bytes >= BridgeMemory.guaranteedBytes();
     }
 
     /** Removes the events of publishers, which the caller must release or reject. */

@@ -37,6 +37,10 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     private static final long SEGMENT_BYTES = 32L << 20;
 
     private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
+
+    /** The heap size of decoded values can be far above their stored size. */
+    private static final int MAX_EXPECTED_BYTES = 256 << 10;
+
     private static final int READ_BUFFER_BYTES = 8 << 10;
 
     /** A shorter queue keeps up with its destination, and may exceed the share of its realm. */
@@ -117,6 +121,9 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
     @Override
     public void add(List<QueuedEvent> events) throws IOException {
         int appended = 0;
+        long bytes = events.stream().mapToLong(QueuedEvent::memoryBytes).sum();
+        journal.expect((int) Math.min(bytes, MAX_EXPECTED_BYTES));
+
         for (QueuedEvent event : events) {
             appended += append(event) ? 1 : 0;
             if (journal.uncommittedBytes() >= MAX_UNCOMMITTED_BYTES) {

@@ -27,6 +27,10 @@ public final class BufferAccount {
     private final MemoryAccount account;
     private long bytes;
     private long charged;
+
+    /** What the budget allowed when it was last asked, or 0 after a change of the charge. */
+    private long affordable;
+
     private TurnQueue.@Nullable Turn lastTurn;
 
     /**
@@ -62,6 +66,7 @@ public final class BufferAccount {
         if (Math.abs(bytes - charged) >= step || (bytes == 0 && charged != 0)) {
             account.adjust(bytes - charged);
             charged = bytes;
+            affordable = 0;
         }
         if (bytes == 0) {
             endTurn();
@@ -77,6 +82,7 @@ public final class BufferAccount {
 
     /** Adds bytes if the budget has room. The caller checks the limit of the buffer. */
     public boolean tryAdd(long size) {
+        affordable = size > MAX_STEP_BYTES ? 0 : affordable;
         if (bytes + size > capacity(Long.MAX_VALUE)) {
             return false;
         }
@@ -122,8 +128,11 @@ public final class BufferAccount {
      * Returns the size that the buffer may reach now: its limit, or half of what the others leave.
      */
     public long capacity(long limitBytes) {
-        long affordable =
-                (charged + budget.available(MemoryBudget.Use.TRAFFIC) - HEADROOM_BYTES) / 2;
+        // Far from the limit, the budget is asked once per step instead of for each record.
+        if (bytes + 2 * MAX_STEP_BYTES > affordable) {
+            affordable =
+                    (charged + budget.available(MemoryBudget.Use.TRAFFIC) - HEADROOM_BYTES) / 2;
+        }
         return Math.min(limitBytes, Math.max(BridgeMemory.guaranteedBytes(), affordable));
     }
 

@@ -79,7 +79,11 @@ class DurableOutboxTest {
 
             QueuedEvent taken = outbox.next().event();
 
-            assertThat(taken).usingRecursiveComparison().ignoringFields("payload").isEqualTo(event);
+            assertThat(taken)
+                    .usingRecursiveComparison()
+                    .ignoringFields("payload", "details")
+                    .isEqualTo(event);
+            assertThat(taken.details()).isEqualTo(event.details());
             assertThat(taken.payload().args())
                     .usingRecursiveComparison()
                     .isEqualTo(event.payload().args());
