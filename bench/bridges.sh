@@ -7,13 +7,14 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 usage() {
     cat <<'EOF'
 Usage: bridges.sh kafka | mqtt | stuck  [OPTION]...
-       bridges.sh cost [MAVEN OPTION]...
+       bridges.sh cost | connect  [MAVEN OPTION]...
 
   kafka   events from WAMP to Kafka, compared with kafka-producer-perf-test
   mqtt    events from WAMP to Mosquitto with QoS 1, compared with direct MQTT publishing
   stuck   call latency while events are published: unbridged, bridged, bridged to a slow broker,
           and bridged to a stopped broker
-  cost    memory, threads and CPU time of hundreds of mappings; builds the router
+  cost    memory and threads of hundreds of mappings; builds the router
+  connect CPU time per record to and from Kafka, compared with Kafka Connect; builds the router
 
   --router DIR   the unpacked distribution       (distribution/target/patchbay-*)
   --rounds N     measured rounds after warm-up   (3)
@@ -24,11 +25,12 @@ EOF
 }
 
 [ "${1:-}" != cost ] || exec "$bench_dir/../test" BridgeCostBenchmarkIT "${@:2}"
+[ "${1:-}" != connect ] || exec "$bench_dir/../test" KafkaConnectBenchmarkIT -Pconnect "${@:2}"
 
 rounds=3 seconds=8 payload=256 rate=2000
 parse_options "$@"
 scenario=${operands[*]}
-[[ $scenario =~ ^(kafka|mqtt|stuck)$ ]] || die "specify kafka, mqtt, stuck or cost; see --help"
+[[ $scenario =~ ^(kafka|mqtt|stuck)$ ]] || die "specify kafka, mqtt, stuck, cost or connect; see --help"
 initialize
 libraries=$bench_dir/../itests/brokers/target/classes/io/patchbay/itests/brokers/libraries.txt
 # The broker, the router and the driver share all cores.

@@ -27,12 +27,17 @@
       <artifactId>kafka-tools</artifactId>
       <version>4.4.0</version>
       <exclusions>
-        <!-- Runtime of Kafka Connect, which is a separate server. -->
+        <!-- Only a benchmark needs it; see the profile "connect". -->
         <exclusion>
           <groupId>org.apache.kafka</groupId>
           <artifactId>connect-runtime</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-api</artifactId>
+      <version>4.4.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.artemis</groupId>
@@ -140,4 +145,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Adds Kafka Connect, for KafkaConnectBenchmarkIT. -->
+      <id>connect</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>connect-runtime</artifactId>
+          <version>4.4.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -32,14 +32,12 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Measures the memory, threads and CPU time of many mappings with a heap of 256 MiB. Not part of
- * the build; see {@code bench/README.md}.
+ * Measures the memory, threads and idle CPU time of many mappings with a heap of 256 MiB. Not part
+ * of the build; see {@code bench/README.md}.
  */
 @Tag("extended")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class BridgeCostBenchmarkIT {
-    private static final int RECORDS = Integer.getInteger("benchmark.records", 500_000);
-    private static final int ROUNDS = Integer.getInteger("benchmark.rounds", 4);
     private static final int TOPICS = Integer.getInteger("benchmark.topics", 10);
     private static final int BURST = 300;
     private static final int UNACKNOWLEDGED = 2000;
@@ -111,69 +109,8 @@ class BridgeCostBenchmarkIT {
         }
     }
 
-    /** The rounds before the last one warm up the JVMs. */
-    @Test
-    void comparesCpuTime(@TempDir Path folder) throws Exception {
-        kafka.create(List.of("cpu"));
-        double plain =
-                Double.parseDouble(
-                        run(
-                                        "java",
-                                        "-Xmx256m",
-                                        "-Dbenchmark.records=" + RECORDS,
-                                        "-Dbenchmark.rounds=" + ROUNDS,
-                                        "-Dpatchbay.base=" + folder,
-                                        "-cp",
-                                        System.getProperty("java.class.path"),
-                                        PlainProducer.class.getName(),
-                                        broker.plainEndpoint())
-                                .stream()
-                                .filter(line -> line.matches("[0-9.]+"))
-                                .toList()
-                                .getLast());
-        startKafkaLink(100, i -> outbound(i, "cpu"));
-        for (int round = 0; round < ROUNDS; round++) {
-            double one = publish(RECORDS, i -> 0);
-            double spread = publish(RECORDS, i -> i % 100);
-            System.out.printf(
-                    "us of CPU per event: plain producer %.1f, one mapping %.1f (%.1f times that), 100 mappings %.1f (%.1f times one)%n",
-                    plain, one, one / plain, spread, spread / one);
-        }
-    }
-
-    /** Prints the microseconds of CPU per record of a producer with the router's settings. */
-    static final class PlainProducer {
-        private PlainProducer() {}
-
-        public static void main(String[] arguments) {
-            var text = new StringSerializer();
-            Map<String, Object> config =
-                    Map.of(
-                            "bootstrap.servers",
-                            arguments[0],
-                            "linger.ms",
-                            2,
-                            "buffer.memory",
-                            6400 << 10,
-                            "batch.size",
-                            25 << 10);
-            try (var producer = new KafkaProducer<>(config, text, text)) {
-                for (int round = 0; round < ROUNDS; round++) {
-                    double before = cpuMicros(ProcessHandle.current());
-                    for (int i = 0; i < RECORDS; i++) {
-                        producer.send(new ProducerRecord<>("cpu", "k" + i % 1000, VALUE));
-                    }
-                    producer.flush();
-                    System.out.println((cpuMicros(ProcessHandle.current()) - before) / RECORDS);
-                }
-            }
-        }
-    }
-
-    /** Delivers acknowledged events, and returns the router's microseconds of CPU for each. */
-    private double publish(int count, IntUnaryOperator mapping) throws Exception {
-        double delivered = router.metric("patchbay_bridge_delivered_total");
-        double before = cpuMicros(router.handle());
+    /** Publishes acknowledged events, and waits until they are delivered. */
+    private void publish(int count, IntUnaryOperator mapping) throws Exception {
         try (Client client =
                 Client.overRawSocket(router.port("rawsocket-default"), Format.MSGPACK)) {
             for (int first = 0; first < count; first += UNACKNOWLEDGED) {
@@ -191,8 +128,7 @@ class BridgeCostBenchmarkIT {
                 }
             }
         }
-        awaitMetric("delivered_total", delivered + count);
-        return (cpuMicros(router.handle()) - before) / count;
+        awaitMetric("delivered_total", count);
     }
 
     private static double cpuMicros(ProcessHandle process) {

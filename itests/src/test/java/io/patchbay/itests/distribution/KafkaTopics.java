@@ -9,6 +9,7 @@ import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -88,6 +89,17 @@ final class KafkaTopics {
             for (Future<?> result : results) {
                 result.get();
             }
+        }
+    }
+
+    /** Returns the number of records that were written to a topic with one partition. */
+    long endOffset(String topic) throws Exception {
+        var partition = new TopicPartition(topic, 0);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", endpoint))) {
+            return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                    .partitionResult(partition)
+                    .get()
+                    .offset();
         }
     }
 

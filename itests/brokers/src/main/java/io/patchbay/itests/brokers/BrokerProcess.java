@@ -137,7 +137,7 @@ final class BrokerProcess implements AutoCloseable {
                         });
     }
 
-    private static String classPath() {
+    static String classPath() {
         try (InputStream libraries = BrokerProcess.class.getResourceAsStream("libraries.txt")) {
             var codeLocation =
                     BrokerProcess.class.getProtectionDomain().getCodeSource().getLocation();
@@ -163,15 +163,19 @@ final class BrokerProcess implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns the program that {@link #startProgram} has started, or throws if it is not running.
+     */
+    ProcessHandle child(String program) {
+        return process.children()
+                .filter(child -> child.info().command().orElse("").endsWith(program))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Sends SIGHUP to the program that {@link #startProgram} has started. */
     void hangUp(String program) throws IOException {
-        long pid =
-                process.children()
-                        .filter(child -> child.info().command().orElse("").endsWith(program))
-                        .findFirst()
-                        .orElseThrow()
-                        .pid();
-        new ProcessBuilder("sh", "-c", "kill -HUP " + pid).start().onExit().join();
+        new ProcessBuilder("sh", "-c", "kill -HUP " + child(program).pid()).start().onExit().join();
     }
 
     /** Sends SIGTERM and waits until the process has exited. */
