@@ -493,6 +493,10 @@ class BridgeManagementIT {
         assertThat(admin.result("bondy.bridge.check", inbound, Map.of("value_base64", expected)))
                 .asString()
                 .contains("total=19.99");
+        var json = with(inbound, "from", Map.of("topics", "t", "encoding", "json"));
+        assertThat(admin.result("bondy.bridge.check", json, Map.of("value_base64", "MTI=")))
+                .asString()
+                .contains("args=[12]");
     }
 
     private static Map<String, Object> without(Map<String, Object> map, String key) {

@@ -100,9 +100,9 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
         }
 
         @Override
-        public @Nullable Object read(String topic, byte[] ignored, DecodeBudget budget)
+        public @Nullable Object read(String topic, byte[] data, DecodeBudget budget)
                 throws ConversionException {
-            return sample instanceof byte[] data ? converter.read(topic, data, budget) : sample;
+            return sample == null ? converter.read(topic, data, budget) : sample;
         }
     }
 
@@ -159,9 +159,9 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
                 new BridgeRecord(
                         "dry-run",
                         topic,
-                        key == null ? null : converter.keyEncoding().write(topic, key),
+                        encode(converter.keyEncoding(), topic, key),
                         RecordFields.toHeaders(sample.get("headers")),
-                        value == null ? null : converter.encoding().write(topic, value),
+                        encode(converter.encoding(), topic, value),
                         null,
                         System.currentTimeMillis(),
                         Dict.of(JsonValues.toMap(sample.get("details"))));
@@ -178,6 +178,15 @@ record MappingDryRun(MappingSpec spec, ConversionContext context, ConverterRegis
                 Map.entry("args", request.payload().values().args()),
                 Map.entry("kwargs", request.payload().values().kwargs()),
                 Map.entry("options", request.options().without("acknowledge").asMap()));
+    }
+
+    /** Binary data is taken as what the broker would deliver. */
+    private static byte @Nullable [] encode(
+            PayloadEncoding encoding, String topic, @Nullable Object part)
+            throws ConversionException {
+        return part == null
+                ? null
+                : part instanceof byte[] bytes ? bytes : encoding.write(topic, part);
     }
 
     /** Returns the key or value of a sample. REST callers can give binary data only in Base64. */
