@@ -276,7 +276,7 @@ class CliIT {
             webhook.respondWith(400);
             cli.expect(5, "bridge add invoices --link books --topic billing. -r billing");
             cli.run(
-                    "bridge link add books --connector http --set secret=hidden --set url="
+                    "bridge link add books --connector http --set secret=whsec_hiddenhiddenhiddenhiddenhiddenhi --set url="
                             + webhook.url());
             cli.run(
                     "bridge add invoices --link books --topic billing. -m prefix --to in -r billing");

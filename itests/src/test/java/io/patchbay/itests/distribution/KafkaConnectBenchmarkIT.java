@@ -1,6 +1,5 @@
 package io.patchbay.itests.distribution;
 
-
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.KafkaConnect;
 import io.patchbay.testsupport.TestCertificate;

@@ -111,12 +111,12 @@ public enum ProblemKind {
     /** A mapping that is not paused fails or makes no progress. Subject: the mapping. */
     BRIDGE_MAPPING_BLOCKED(
             Severity.ERROR,
-            "correct the mapping or its destination, and it continues by itself; if records are being retried and should be given up, run 'patchbay bridge skip MAPPING' or lower retry.timeout"),
+            "correct the mapping or its destination, and it continues by itself; to set records that are being retried aside as dead letters, run 'patchbay bridge skip MAPPING' or lower retry.timeout"),
 
     /** A mapping delivers only a part of its data. Subject: the mapping. */
     BRIDGE_MAPPING_DEGRADED(
             Severity.WARNING,
-            "remove the cause that 'patchbay bridge status MAPPING' and 'patchbay bridge dead-letter list MAPPING' show; if records are being retried and should be given up, run 'patchbay bridge skip MAPPING' or lower retry.timeout"),
+            "remove the cause that 'patchbay bridge status MAPPING' and 'patchbay bridge dead-letter list MAPPING' show; to set records that are being retried aside as dead letters, run 'patchbay bridge skip MAPPING' or lower retry.timeout"),
 
     /** An operator has paused a mapping. Subject: the mapping. */
     BRIDGE_MAPPING_PAUSED(Severity.WARNING, "run 'patchbay bridge resume MAPPING'"),
