@@ -241,7 +241,7 @@ final class OutboxDispatcher {
             LockSupport.parkNanos(this, LINGER_NANOS);
         }
         boolean isBusy = processCompletions();
-        if (yieldedStall == null || window.hasStuckRecords()) {
+        if (yieldedStall == null || window.hasStuckRecords() || outbox.size() == 0) {
             deadLetters.skipIfRequested(
                     window); // otherwise the stuck records are not in the window now
         }
@@ -320,8 +320,10 @@ final class OutboxDispatcher {
 
     private void onFailure(SendResult.Failure failure) {
         lastFailure = failure;
-        retryAfterNanos =
-                now() + Math.min(TimeUnit.NANOSECONDS.convert(failure.delay()), MAX_DELAY_NANOS);
+        // The delay of any other kind concerns only the record's key.
+        Duration delay =
+                failure.kind() == SendResult.Kind.UNAVAILABLE ? failure.delay() : Duration.ZERO;
+        retryAfterNanos = now() + Math.min(TimeUnit.NANOSECONDS.convert(delay), MAX_DELAY_NANOS);
         if (state == State.DELIVERING || state == State.YIELDED) {
             state = State.FAILING;
             failingSinceNanos = now();

@@ -39,9 +39,9 @@ final class OutboxWorker implements AutoCloseable {
     private static final long MIN_WRITE_INTERVAL_NANOS = 2_000_000;
 
     /**
-     * The average time between the writes of all mappings of the node. Each write books the time of
-     * its mapping's next one, so batches grow with the number of busy mappings, and a mapping that
-     * has been quiet writes at once.
+     * The average time between the disk writes of all mappings of the node. Each write books the
+     * time of its mapping's next one, so batches grow with the number of busy mappings, and a
+     * mapping that has been quiet writes at once.
      */
     private static final long NODE_WRITE_INTERVAL_NANOS =
             4_000_000 / Runtime.getRuntime().availableProcessors();
@@ -67,7 +67,11 @@ final class OutboxWorker implements AutoCloseable {
     private volatile boolean isStopping;
     private volatile boolean hasEnded;
     private volatile boolean hasFailed;
-    private volatile long nextWriteNanos = System.nanoTime();
+
+    /** Whether the task only waits for the time of its next write, which needs no signal. */
+    private volatile boolean isWriteScheduled;
+
+    private long nextWriteNanos = System.nanoTime();
 
     /** The batch that waits for capacity or disk space, and holds up all others. */
     private @Nullable WaitingBatch waiting;
@@ -99,7 +103,7 @@ final class OutboxWorker implements AutoCloseable {
     }
 
     private void onCapacityFreed() {
-        if (writer.unwrittenEvents() > 0 && writeDelayNanos() <= 0) {
+        if (writer.unwrittenEvents() > 0 && !isWriteScheduled) {
             wake();
         }
     }
@@ -177,6 +181,8 @@ final class OutboxWorker implements AutoCloseable {
 
     private long step() {
         boolean isLast = true;
+        boolean isEarly = false;
+        isWriteScheduled = false;
         try {
             runTakeovers();
             boolean wasStopping = shouldStop();
@@ -185,7 +191,8 @@ final class OutboxWorker implements AutoCloseable {
                 waiting = null;
                 write(retried.batch, retried.isInbound);
             }
-            if (canWrite() && writer.hasWork() && (wasStopping || writeDelayNanos() <= 0)) {
+            isEarly = !wasStopping && retried == null && writeDelayNanos() > 0;
+            if (!isEarly && canWrite() && writer.hasWork()) {
                 writeBatches(retried != null && !retried.isInbound && !wasStopping);
             }
             isLast = wasStopping || hasFailed;
@@ -197,7 +204,9 @@ final class OutboxWorker implements AutoCloseable {
         if (isLast) {
             return SerialTask.DONE;
         }
-        if (canWrite() && writer.hasNewWork()) {
+        if (canWrite() && (isEarly ? writer.hasWork() : writer.hasNewWork())) {
+            isWriteScheduled = true;
+
             return Math.max(0, writeDelayNanos());
         }
 
@@ -212,11 +221,14 @@ final class OutboxWorker implements AutoCloseable {
     private void bookNextWrite() {
         long now = System.nanoTime();
         if (now - nextWriteNanos >= 0) {
-            long booked =
-                    LAST_BOOKED_NANOS.updateAndGet(
-                            last -> now + Math.max(0, last - now) + NODE_WRITE_INTERVAL_NANOS);
-            nextWriteNanos = now + Math.max(booked - now, MIN_WRITE_INTERVAL_NANOS);
+            long delay = outbox instanceof DurableOutbox ? bookDiskWrite(now) - now : 0;
+            nextWriteNanos = now + Math.max(delay, MIN_WRITE_INTERVAL_NANOS);
         }
+    }
+
+    private static long bookDiskWrite(long now) {
+        return LAST_BOOKED_NANOS.updateAndGet(
+                last -> now + Math.max(0, last - now) + NODE_WRITE_INTERVAL_NANOS);
     }
 
     private boolean canWrite() {

@@ -37,7 +37,7 @@ public final class MemoryOutbox implements Outbox {
 
     @Override
     public synchronized long capacity(long maxBytes) {
-        return memory.capacity(Math.min(maxBytes, MAX_BYTES));
+        return memory.currentCapacity(Math.min(maxBytes, MAX_BYTES));
     }
 
     @Override

@@ -82,8 +82,10 @@ public final class BufferAccount {
 
     /** Adds bytes if the budget has room. The caller checks the limit of the buffer. */
     public boolean tryAdd(long size) {
-        affordable = size > MAX_STEP_BYTES ? 0 : affordable;
-        if (bytes + size > capacity(Long.MAX_VALUE)) {
+        if (bytes + size
+                > (size > MAX_STEP_BYTES
+                        ? currentCapacity(Long.MAX_VALUE)
+                        : capacity(Long.MAX_VALUE))) {
             return false;
         }
         add(size);
@@ -134,6 +136,12 @@ public final class BufferAccount {
                     (charged + budget.available(MemoryBudget.Use.TRAFFIC) - HEADROOM_BYTES) / 2;
         }
         return Math.min(limitBytes, Math.max(BridgeMemory.guaranteedBytes(), affordable));
+    }
+
+    /** Like {@link #capacity}, for a caller that is about to add more than one small record. */
+    public long currentCapacity(long limitBytes) {
+        affordable = 0;
+        return capacity(limitBytes);
     }
 
     /** Returns whether the buffer has reached its {@linkplain #capacity capacity}. */
