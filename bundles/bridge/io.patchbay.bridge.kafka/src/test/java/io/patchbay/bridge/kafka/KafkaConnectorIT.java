@@ -159,7 +159,7 @@ class KafkaConnectorIT {
             assertThat(sendWithoutFlush(other, topic)).isEqualTo(SendResult.ACCEPTED);
 
             assertThat(sendBatchToCompactedTopic(faulty, "a", null, "b"))
-                    .containsExactly("INTERRUPTED", "REJECTED", "INTERRUPTED");
+                    .containsExactly("INTERRUPTED", "INVALID", "INTERRUPTED");
 
             assertThat(sendWithoutFlush(other, topic)).isEqualTo(SendResult.ACCEPTED);
         }
@@ -181,9 +181,9 @@ class KafkaConnectorIT {
             }
 
             assertThat(sendBatchToCompactedTopic(faulty, "a", null, "a"))
-                    .containsExactly("INTERRUPTED", "REJECTED", "INTERRUPTED");
+                    .containsExactly("INTERRUPTED", "INVALID", "INTERRUPTED");
             assertThat(sendBatchToCompactedTopic(faultyOnce, "a", null, "a"))
-                    .containsExactly("UNAVAILABLE", "REJECTED", "INTERRUPTED");
+                    .containsExactly("UNAVAILABLE", "INVALID", "INTERRUPTED");
 
             assertThat(kind(sendWithoutFlush(other, topic))).isEqualTo("INTERRUPTED");
             assertThat(sendWithoutFlush(once, topic)).isEqualTo(SendResult.ACCEPTED);
