@@ -409,8 +409,8 @@ class BundleRepositoryTest {
         var other = new DataOwner(DataOwner.Kind.QUEUE, "other", "filler");
         try (Disk disk = Disk.open(base)) {
             // The credit allows a reservation beyond the size of any disk.
-            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), true);
-            Disk.Lease full = disk.tryReserve(other, 1L << 55, true);
+            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), Disk.Purpose.DRAIN);
+            Disk.Lease full = disk.tryReserve(other, 1L << 55, Disk.Purpose.DRAIN);
             credit.close();
             try (full) {
                 assertThatThrownBy(() -> repository.add(jar("1.0.0"), name -> {}))

@@ -15,11 +15,22 @@ record FileState(long size, String version, boolean isReadable, boolean isWritab
             var attributes = Files.readAttributes(file, BasicFileAttributes.class);
             return new FileState(
                     attributes.size(),
-                    attributes.lastModifiedTime() + " " + attributes.fileKey(),
+                    attributes.lastModifiedTime()
+                            + " "
+                            + changeTime(file)
+                            + " "
+                            + attributes.fileKey(),
                     Files.isReadable(file),
                     Files.isWritable(file));
         } catch (IOException e) {
             return Files.isSymbolicLink(file) ? BROKEN_LINK : ABSENT;
         }
+    }
+
+    /** Unlike the modification time, {@code cp -p} cannot preserve it. */
+    private static Object changeTime(Path file) throws IOException {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? Files.getAttribute(file, "unix:ctime")
+                : "";
     }
 }
