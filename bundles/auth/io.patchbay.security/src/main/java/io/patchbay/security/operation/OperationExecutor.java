@@ -52,6 +52,9 @@ public final class OperationExecutor implements AutoCloseable {
     private final RateLimitedLog failureLog = new RateLimitedLog(LOG);
     private final SecurityRepository records;
     private final List<SecurityEvent.Listener> listeners = new CopyOnWriteArrayList<>();
+    private static final String PARTIAL =
+            "the revocation was applied only in part: what this node had is removed, but the realm's record quota is too full to also remove what other nodes may have; free some of it and repeat the request";
+
     private final FairQueue<Task<?>> queue = new FairQueue<>(QUEUE_CAPACITY);
     private final Thread thread = Threads.create("patchbay-security-operations", this::run);
 
@@ -258,6 +261,12 @@ public final class OperationExecutor implements AutoCloseable {
             listeners.forEach(listener -> listener.onPendingEvents(List.of()));
         }
         events.forEach(this::notifyListeners);
+        if (transaction.isPartial()) {
+            tasks.getFirst()
+                    .future
+                    .completeExceptionally(
+                            ManagementError.exception(WampException.QUOTA_EXCEEDED, PARTIAL));
+        }
         completions.forEach(Runnable::run);
         return true;
     }

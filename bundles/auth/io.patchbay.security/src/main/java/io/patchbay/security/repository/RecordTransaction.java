@@ -53,6 +53,7 @@ public final class RecordTransaction implements RecordView {
     private final List<RecordId> orphans = new ArrayList<>();
     private final Map<RecordId, byte[]> discarded = new LinkedHashMap<>();
     private boolean isSelfService;
+    private boolean isPartial;
 
     RecordTransaction(
             StoredRecords base, WriteOrigin origin, InstantSource clock, RandomGenerator random) {
@@ -274,7 +275,13 @@ public final class RecordTransaction implements RecordView {
     public boolean shrink() {
         Map<RecordId, byte[]> fallbacks = Map.copyOf(stored.fallbacks);
         fallbacks.forEach(stored::write);
-        return shrinkRemovals() || !fallbacks.isEmpty();
+        isPartial = !fallbacks.isEmpty();
+        return shrinkRemovals() || isPartial;
+    }
+
+    /** Returns whether {@link #shrink} has dropped a part of a revocation. */
+    public boolean isPartial() {
+        return isPartial;
     }
 
     private boolean shrinkRemovals() {
@@ -299,7 +306,8 @@ public final class RecordTransaction implements RecordView {
                 .filter(id -> id.map().equals(RecordId.REVOCATIONS) && !hasChildIn(id, removed))
                 .forEach(droppable::add);
         stored.view = null;
-        return stored.writes.keySet().removeAll(droppable) || hasDiscarded;
+        isPartial |= stored.writes.keySet().removeAll(droppable);
+        return isPartial || hasDiscarded;
     }
 
     private static boolean hasChildIn(RecordId marker, NavigableSet<RecordId> ids) {

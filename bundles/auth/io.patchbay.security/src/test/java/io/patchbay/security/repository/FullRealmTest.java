@@ -3,6 +3,7 @@ package io.patchbay.security.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.session.WampException;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationExecutor;
@@ -79,6 +80,13 @@ class FullRealmTest {
         stage.toCompletableFuture().join();
     }
 
+    private static void assertPartial(CompletionStage<?> stage) {
+        assertThatThrownBy(() -> await(stage))
+                .cause()
+                .isInstanceOfSatisfying(
+                        WampException.class, e -> assertThat(e.text()).contains("only in part"));
+    }
+
     @AfterEach
     void stop() {
         executor.close();
@@ -87,14 +95,14 @@ class FullRealmTest {
     @ParameterizedTest
     @ValueSource(strings = {"joe", "sam"})
     void removesGroupOfUserTogetherWithAbsentOne(String user) {
-        await(users.removeGroups(REALM, user, List.of("ops", "absent")));
+        assertPartial(users.removeGroups(REALM, user, List.of("ops", "absent")));
 
         assertThat(users.get(REALM, user)).containsEntry("groups", List.of("qa"));
     }
 
     @Test
     void removesGroupOfGroupTogetherWithAbsentOne() {
-        await(groups.removeGroups(REALM, "dev", List.of("ops", "absent")));
+        assertPartial(groups.removeGroups(REALM, "dev", List.of("ops", "absent")));
 
         assertThat(groups.get(REALM, "dev")).containsEntry("groups", List.of("qa"));
     }
