@@ -114,6 +114,26 @@ const LINKS = {
     'Links connect the nodes of a cluster, so there are none yet. To add a node, see docs/guides/clustering.md.'),
 };
 
+function safetyStatus({ safe }) {
+  if (safe === undefined) return status('unknown', 'secondary');
+  return safe ? status('safe', 'success') : status('not safe', 'warning');
+}
+
+const DISKS = {
+  key: (disk) => disk.node,
+  columns: [
+    { title: 'Node', cell: (disk) => html`<strong>${disk.node}</strong>` },
+    { title: 'Loss of its disk', cell: safetyStatus },
+    { title: 'Without a confirmed copy', cell: (disk) => disk.missing?.map((text) => html`<div>${text}</div>`) ?? '–' },
+  ],
+};
+
+/** Lists each node with its answer, if it has given one. */
+function disks(names, answers) {
+  return card('Copies of stored data', table(
+    names.sort().map((node) => ({ node, ...answers?.find((answer) => answer.node === node) })), DISKS));
+}
+
 export const clusterPage = {
   id: 'cluster',
   title: 'Cluster',
@@ -127,8 +147,9 @@ export const clusterPage = {
       const changes = [...stateChanges(before.peers, peers), ...before.changes];
       return { info, peers, changes: changes.slice(0, MAX_CHANGES) };
     });
+    const safety = new Resource(() => api.get('/cluster/safety', { node: '*' }));
     return {
-      resources: [cluster],
+      resources: [cluster, safety],
       isLive: true,
       actions: () => button('Join a node', 'plus-lg', join),
       view: () => loaded(cluster, ({ info, peers, changes }) => html`
@@ -136,7 +157,8 @@ export const clusterPage = {
           ${card('Topology', topology(info.nodename, peers), mono(info.address))}
           ${card('Recent changes', changeList(changes))}
         </div>
-        ${card('Links', table(peers, LINKS))}`),
+        ${card('Links', table(peers, LINKS))}
+        ${peers.length === 0 ? nothing : disks([info.nodename, ...peers.map(({ node }) => node)], safety.data)}`),
     };
   },
 };

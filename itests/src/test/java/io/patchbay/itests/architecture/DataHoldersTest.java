@@ -46,6 +46,8 @@ class DataHoldersTest {
                 .hasSameSizeAs(find("new (DataCatalog)\\("))
                 .isSubsetOf(holders);
         assertThat(find("import io.patchbay.journal.Journal;()"))
+                .isSubsetOf(find("CopyCheck checkCopies()\\(\\)"));
+        assertThat(find("import io.patchbay.journal.Journal;()"))
                 .isNotEmpty()
                 .allMatch(bundle -> holders.stream().anyMatch(holder -> holder.startsWith(bundle)));
     }

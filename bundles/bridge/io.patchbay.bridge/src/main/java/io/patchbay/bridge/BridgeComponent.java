@@ -53,6 +53,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -188,7 +189,6 @@ public final class BridgeComponent
     @Override
     public void stopSources() {
         bridges.stopSources();
-        replicator.flush();
     }
 
     @Deactivate
@@ -276,7 +276,7 @@ public final class BridgeComponent
     void removeCluster(Cluster cluster) {
         shardAssignment.disconnect(cluster);
         bridges.awaitSourcesSettled(); // while the links to other nodes are still open
-        replicator.flush();
+
         replicator.disconnect(cluster);
     }
 
@@ -317,14 +317,28 @@ public final class BridgeComponent
 
     @Override
     public CompletionStage<List<String>> handOver(Set<String> remaining) {
-        if (!controller.hasAllLinks()) {
+        // In the order in which events pass, so that none slips between the checks.
+        List<String> inMemory = bridges.describeEventsInMemory();
+        return describeData(() -> replicator.handOver(remaining))
+                .thenApply(stored -> Stream.concat(inMemory.stream(), stored.stream()).toList());
+    }
+
+    @Override
+    public CopyCheck checkCopies() {
+        CopyCheck queues = replicator.checkCopies();
+        return running -> describeData(() -> queues.poll(running));
+    }
+
+    /** Describes the data that is not open, and what the replicator finds in the rest. */
+    private CompletionStage<List<String>> describeData(
+            Supplier<CompletionStage<List<String>>> describeOpen) {
+        if (!controller.hasAllMappings()) {
             return CompletableFuture.completedStage(List.of("the bridge is starting"));
         }
-        // In the order in which events pass, so that none slips between the two checks.
-        List<String> unmovable = bridges.describeUnmovable();
-        return replicator
-                .handOver(remaining)
-                .thenApply(queues -> Stream.concat(unmovable.stream(), queues.stream()).toList());
+        List<String> closed = bridges.describeUnreplicated();
+        return describeOpen
+                .get()
+                .thenApply(open -> Stream.concat(closed.stream(), open.stream()).toList());
     }
 
     @Override

@@ -130,6 +130,11 @@ final class BridgeController {
         return isStoringFiles && checks.isRoutingReady() && pendingStartupStep().isEmpty();
     }
 
+    /** Returns whether the stored mappings have been applied. This remains so during a stop. */
+    boolean hasAllMappings() {
+        return isAttached;
+    }
+
     /** Returns whether inbound mappings may publish. */
     boolean isRoutingReady() {
         return isRoutingReady;
@@ -303,6 +308,7 @@ final class BridgeController {
     /** Waits briefly for the work in progress, and then interrupts it. */
     void awaitTermination() throws InterruptedException {
         if (!worker.awaitTermination(WORKER_STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+            LOG.warn("Timed out waiting for a change of the mappings; interrupting it");
             worker.shutdownNow();
         }
     }

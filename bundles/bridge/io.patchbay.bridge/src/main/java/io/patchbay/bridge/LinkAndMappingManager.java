@@ -500,14 +500,30 @@ final class LinkAndMappingManager implements ValidationContext, AutoCloseable {
         sources().forEach(InboundMapping::awaitSettled);
     }
 
-    /** Describes the events on this node that are in no open queue on disk. */
-    synchronized List<String> describeUnmovable() {
+    /** Describes the events that are only in the memory of this node. */
+    List<String> describeEventsInMemory() {
+        var found = new ArrayList<String>();
+        Stream.concat(mappings.values().stream(), releaser.releases())
+                .forEach(
+                        mapping -> {
+                            long count = mapping.eventsInMemory();
+                            if (count > 0) {
+                                found.add(
+                                        "mapping %s: %d events in memory must be delivered"
+                                                .formatted(mapping.spec().name(), count));
+                            }
+                        });
+        return found;
+    }
+
+    /** Describes the events on this node's disk that are in no open queue. */
+    synchronized List<String> describeUnreplicated() {
         var open = new HashSet<String>();
         var pending = new ArrayList<String>();
         for (RunningMapping mapping :
                 Stream.concat(mappings.values().stream(), releaser.releases()).toList()) {
             open.add(mapping.dataId);
-            mapping.describeUnmovable()
+            mapping.describeUnreplicated()
                     .ifPresent(
                             text -> pending.add("mapping " + mapping.spec().name() + ": " + text));
         }

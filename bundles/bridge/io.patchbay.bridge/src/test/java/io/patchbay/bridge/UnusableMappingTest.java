@@ -242,7 +242,7 @@ class UnusableMappingTest {
         addConnector();
         await().until(() -> received.size() == 1);
         await().until(() -> component.bridges().mapping(NAME).get().queueDepth().size() == 0);
-        assertThat(component.bridges().describeUnmovable()).isEmpty();
+        assertThat(component.bridges().describeUnreplicated()).isEmpty();
 
         put(MAPPINGS, NAME, MAPPING.replace("at_least", "at_most"));
         reconcile();
@@ -254,7 +254,7 @@ class UnusableMappingTest {
         assertThat(NodeHealth.problems()).asString().contains(expected);
         await().untilAsserted(
                         () ->
-                                assertThat(component.bridges().describeUnmovable())
+                                assertThat(component.bridges().describeUnreplicated())
                                         .singleElement()
                                         .asString()
                                         .contains(expected));

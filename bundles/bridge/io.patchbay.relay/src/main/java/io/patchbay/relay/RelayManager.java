@@ -7,6 +7,8 @@ import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.spi.cluster.Cluster;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The relays running on this node. In a cluster, each relay runs on one node. Thread-safe. */
 final class RelayManager {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayManager.class);
+
     private static final int STOP_TIMEOUT_S = 3;
 
     private final RealmLink.Context context;
@@ -91,7 +95,11 @@ final class RelayManager {
         var stopped = new CountDownLatch(links.size());
         links.forEach(link -> link.stop(stopped::countDown));
         try {
-            stopped.await(STOP_TIMEOUT_S, TimeUnit.SECONDS);
+            if (!stopped.await(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "Timed out waiting for {} relay sessions to leave their realms",
+                        stopped.getCount());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

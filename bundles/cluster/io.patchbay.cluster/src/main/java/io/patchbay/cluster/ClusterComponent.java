@@ -31,6 +31,7 @@ import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.ProtocolVersions;
+import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.LiveSettings;
@@ -52,6 +53,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -63,6 +65,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
@@ -71,8 +76,15 @@ import java.util.stream.Collectors;
         name = ClusterComponent.PID,
         configurationPid = ClusterComponent.PID,
         immediate = true,
-        service = {Cluster.class, MetricSource.class, ReadyCheck.class, ClusterComponent.class})
-public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck {
+        service = {
+            Cluster.class,
+            MetricSource.class,
+            ReadyCheck.class,
+            ShutdownParticipant.class,
+            ClusterComponent.class
+        })
+public final class ClusterComponent
+        implements Cluster, MetricSource, ReadyCheck, ShutdownParticipant {
     static final String PID = ClusterSettings.PID;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterComponent.class);
@@ -90,7 +102,11 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final SwimGossip gossip = new SwimGossip();
     private final Runnable shutdownAction;
     private final List<String> joinedSeeds = new ArrayList<>();
+    private final ScheduledExecutorService handoverThread =
+            Executors.newSingleThreadScheduledExecutor(Threads.factory("patchbay-handover"));
     private final Decommission decommission;
+    private final DiskSafety diskSafety;
+    private final Future<?> diskSafetyTimer;
     private final LiveSettings<ClusterSettings> settings;
     private final SocketListener socketListener;
 
@@ -167,14 +183,15 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 new NodeContext(self, loops, socketListener, timerLoop, nodesFile, this::identity);
         this.decommission =
                 new Decommission(
-                        this,
-                        new DecommissionHost(),
-                        base.resolve("data"),
-                        Executors.newSingleThreadScheduledExecutor(
-                                Threads.factory("patchbay-decommission")));
+                        this, new DecommissionHost(), base.resolve("data"), handoverThread);
+        this.diskSafety = new DiskSafety(this, decommission, System::nanoTime);
         applyDecommissionState();
         modified(properties);
         decommission.resume();
+        long interval = DiskSafety.STEP_INTERVAL.toMillis();
+        this.diskSafetyTimer =
+                handoverThread.scheduleWithFixedDelay(
+                        diskSafety::step, interval, interval, TimeUnit.MILLISECONDS);
     }
 
     private final class DecommissionHost implements Decommission.Host {
@@ -213,6 +230,15 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     Decommission decommission() {
         return decommission;
+    }
+
+    DiskSafety diskSafety() {
+        return diskSafety;
+    }
+
+    @Override
+    public void handOver(Duration timeout) {
+        diskSafety.handOver(timeout, handoverThread);
     }
 
     @Modified
@@ -499,7 +525,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     /** Stops this node, but not the threads that it shares with other nodes in the class loader. */
     synchronized void deactivate() {
+        diskSafetyTimer.cancel(false);
         decommission.close();
+        diskSafety.close();
         if (membership != null) {
             membership.close();
         }

@@ -54,6 +54,7 @@ public final class ClusterProcedures implements ManagementProcedures {
     private static final String ADDRESS = "address";
     private static final String NAME = "name";
     private static final String FORCE = "force";
+    private static final String QUESTION = "question";
 
     private static final Schema INFO =
             object("ClusterInfo")
@@ -77,6 +78,12 @@ public final class ClusterProcedures implements ManagementProcedures {
             object("DecommissionStatus")
                     .required(STRING, "state")
                     .required(STRING.list(), "reasons");
+
+    private static final Schema SAFETY =
+            object("DiskSafety")
+                    .required(BOOLEAN, "safe")
+                    .required(STRING.list(), "missing")
+                    .required(INTEGER, QUESTION);
 
     private final ClusterComponent cluster;
     private final ListenerRegistration registration;
@@ -126,6 +133,14 @@ public final class ClusterProcedures implements ManagementProcedures {
                         .route("POST /services/leave_cluster")
                         .runs(this::leave),
                 onMaster(
+                                "cluster.safety",
+                                "Check that all that a node has acknowledged has a copy on another running node",
+                                keyword(QUESTION, INTEGER))
+                        .onNode()
+                        .returns(SAFETY)
+                        .route("GET /cluster/safety")
+                        .runs(this::safety),
+                onMaster(
                                 "cluster.decommission.start",
                                 "Move the data of a node to the others, then remove and stop it")
                         .onNode()
@@ -150,6 +165,20 @@ public final class ClusterProcedures implements ManagementProcedures {
                         .replicated()
                         .route("DELETE /cluster/members/{node}")
                         .runs(this::forget));
+    }
+
+    private CompletionStage<Map<String, Object>> safety(ManagementCall call) {
+        return cluster.diskSafety()
+                .ask(call.longKwarg(QUESTION, Long.MAX_VALUE, 0))
+                .thenApply(
+                        answer ->
+                                Map.of(
+                                        "safe",
+                                        answer.missing().isEmpty(),
+                                        "missing",
+                                        answer.missing(),
+                                        QUESTION,
+                                        answer.question()));
     }
 
     private Map<String, Object> decommissionStatus() {

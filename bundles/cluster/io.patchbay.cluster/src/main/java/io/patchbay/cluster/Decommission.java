@@ -33,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -262,7 +263,7 @@ final class Decommission implements AutoCloseable {
                 return List.of();
             }
             for (DataHolder.Kind kind : DataHolder.Kind.values()) {
-                List<String> pending = handOver(kind, remaining);
+                List<String> pending = ask(kind, holder -> holder.handOver(remaining));
                 if (!pending.isEmpty()) {
                     return pending;
                 }
@@ -272,14 +273,18 @@ final class Decommission implements AutoCloseable {
         return List.of("removing the node from the members");
     }
 
-    private List<String> handOver(DataHolder.Kind kind, Set<String> remaining) {
+    /** Returns the answer of a holder, or why it is unknown. Blocks. */
+    List<String> ask(
+            DataHolder.Kind kind, Function<DataHolder, CompletionStage<List<String>>> question) {
         String name = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         for (DataHolder holder : holders) {
             if (holder.kind() == kind) {
                 try {
-                    return await(holder.handOver(remaining));
+                    return await(question.apply(holder));
                 } catch (WampException e) {
                     return List.of("failed to check the " + name + ": " + e.text());
+                } catch (RuntimeException e) {
+                    return List.of("failed to check the " + name + ": " + e);
                 }
             }
         }

@@ -74,6 +74,19 @@ class ClusterBootstrapPolicyTest {
     }
 
     @Test
+    void emptyNodeLearnsItsClusterOnlyFromSeed() {
+        ClusterNodeFixture empty = start("a", "seeds", DEAD_SEED);
+        ClusterNodeFixture stranger = start("b");
+        stranger.claim(new Claim(State.ESTABLISHED, "000000000000-0000000000000000"));
+        stranger.cluster().join(empty.address());
+        // An empty node that dials later is accepted.
+        ClusterNodeFixture witness = start("c", "seeds", empty.address());
+        empty.awaitReachable(witness);
+
+        assertThat(empty.reachableNames()).doesNotContain("b");
+    }
+
+    @Test
     void seedsAreRecognisedUnderAddressesThatNodesDoNotAdvertise() throws Exception {
         Path seeds = folder.resolve("seeds");
         for (String name : List.of("a", "b", "c")) {

@@ -10,6 +10,9 @@ import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
 import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.support.health.NodeHealth;
+import io.patchbay.support.health.Problem;
+import io.patchbay.support.health.ProblemKind;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicLong;
 
 class DecommissionTest {
     @TempDir private Path data;
@@ -210,6 +215,82 @@ class DecommissionTest {
         decommission.holders.remove(holder);
         decommission.start();
         assertThat(decommission.state()).isEqualTo(Decommission.State.LEAVING);
+    }
+
+    private static final class StoredData implements DataHolder {
+        int stored;
+        int copied;
+
+        @Override
+        public Kind kind() {
+            return Kind.BRIDGE;
+        }
+
+        @Override
+        public CompletionStage<List<String>> handOver(Set<String> remaining) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public CopyCheck checkCopies() {
+            int covered = stored;
+            return running ->
+                    CompletableFuture.completedStage(
+                            copied >= covered ? List.of() : List.of(stored - copied + " things"));
+        }
+    }
+
+    @Test
+    void diskIsSafeOnlyAfterRoundThatBeganAfterQuestion() {
+        var holder = new StoredData();
+        decommission.holders.addFirst(holder);
+        try (var safety = new DiskSafety(node, decommission, () -> 0)) {
+            holder.stored = 1;
+            safety.step();
+            holder.stored = 2;
+            CompletableFuture<DiskSafety.Answer> answer = safety.ask(0);
+            holder.copied = 1;
+            safety.step();
+            safety.step();
+            assertThat(answer.join().missing()).containsExactly("1 things");
+
+            holder.stored = 3;
+            holder.copied = 2;
+            CompletableFuture<DiskSafety.Answer> repeated = safety.ask(answer.join().question());
+            safety.step();
+            assertThat(repeated.resultNow().missing()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lastingUnknownIsProblem(DataHolder.Kind kind) throws IOException {
+        node.reachable.add(node.self());
+        decommission.holders.removeIf(holder -> holder.kind() == kind);
+        Files.writeString(
+                Files.createDirectories(data.resolve("catalog"))
+                        .resolve(kind.name().toLowerCase(Locale.ROOT)),
+                "damaged");
+        var nanos = new AtomicLong();
+        try (var safety = new DiskSafety(node, decommission, nanos::get)) {
+            safety.step();
+            assertThat(unreplicatedProblems()).isEmpty();
+            nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+            safety.step();
+            assertThat(unreplicatedProblems()).singleElement().asString().contains("does not run");
+
+            answer(kind, CompletableFuture.completedStage(List.of()));
+            nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+            safety.step();
+            assertThat(unreplicatedProblems()).isEmpty();
+        }
+    }
+
+    private static List<String> unreplicatedProblems() {
+        return NodeHealth.problems().stream()
+                .filter(problem -> problem.kind() == ProblemKind.DATA_UNREPLICATED)
+                .map(Problem::message)
+                .toList();
     }
 
     @Test

@@ -141,7 +141,9 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     void deactivate() throws InterruptedException {
         settings.close();
         isDeactivated = true;
-        loaderThread.join(LOADER_TIMEOUT.toMillis());
+        if (!loaderThread.join(LOADER_TIMEOUT)) {
+            LOG.warn("Stopping while the store is still loading; its files stay locked until then");
+        }
         ServiceRegistration<LocalStore> registered = registration;
         if (registered != null) {
             registered.unregister();

@@ -56,8 +56,8 @@ class DurableStoreTest extends StoreContract {
         try (var store = DurableStore.open(settings(base.resolve("store")));
                 Disk disk = Disk.open(base)) {
             // The credit allows a reservation beyond the size of any disk.
-            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), true);
-            Disk.Lease full = disk.tryReserve(other, 1L << 55, true);
+            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), Disk.Purpose.DRAIN);
+            Disk.Lease full = disk.tryReserve(other, 1L << 55, Disk.Purpose.DRAIN);
             credit.close();
             try (full) {
                 assertThatThrownBy(

@@ -20,6 +20,8 @@ import io.patchbay.spi.trace.Tracer;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -34,6 +36,8 @@ import java.util.function.Supplier;
 
 /** Creates spans with the OpenTelemetry SDK and exports them in batches. Thread-safe. */
 final class OpenTelemetryTracer implements Tracer, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenTelemetryTracer.class);
+
     /** The limit on spans that have ended and are not exported yet. */
     static final int MAX_PENDING_SPANS = 4096;
 
@@ -123,7 +127,9 @@ final class OpenTelemetryTracer implements Tracer, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        provider.shutdown().join(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS);
+        if (!provider.shutdown().join(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS).isDone()) {
+            LOG.warn("Timed out exporting the last spans; discarding them");
+        }
     }
 
     private final class SdkSpan implements Span {

@@ -10,6 +10,7 @@ import io.patchbay.support.disk.CommitMark;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.disk.Range;
 import io.patchbay.wamp.format.ByteArrayAccess;
@@ -565,8 +566,8 @@ public final class Journal implements AutoCloseable {
      * Returns whether the realm may grow on this file system, for writers that cannot reserve space
      * because they do not know the size in advance. Any thread may call it, and it does not block.
      */
-    public boolean hasRoom() {
-        return disk.budget().hasRoom(owner, 1, false);
+    public boolean hasRoom(Purpose purpose) {
+        return disk.budget().hasRoom(owner, 1, purpose);
     }
 
     /**
@@ -575,10 +576,9 @@ public final class Journal implements AutoCloseable {
      * @throws IOException if the records are refused, which is counted and leaves the journal
      *     usable
      */
-    public Disk.Lease reserve(int records, long contentBytes, boolean isDraining)
-            throws IOException {
+    public Disk.Lease reserve(int records, long contentBytes, Purpose purpose) throws IOException {
         long bytes = (long) records * HEADER_BYTES + contentBytes;
-        Disk.Lease space = records == 0 ? () -> {} : disk.tryReserve(owner, bytes, isDraining);
+        Disk.Lease space = records == 0 ? () -> {} : disk.tryReserve(owner, bytes, purpose);
         if (space == null) {
             throw new IOException(disk.refuse(owner, records));
         }

@@ -6,6 +6,9 @@ import io.netty.channel.ChannelFutureListener;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.wamp.Uri;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +21,8 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 public final class ChannelTracker {
+    private static final Logger LOG = LoggerFactory.getLogger(ChannelTracker.class);
+
     private static final Duration FORCED_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final EventLoops loops;
@@ -61,6 +66,7 @@ public final class ChannelTracker {
                     }
                 });
         if (!awaitEmpty(gracePeriod)) {
+            LOG.warn("Timed out waiting for {} connections to close; aborting them", open.size());
             forEach(ChannelTracker::abort);
             awaitEmpty(FORCED_CLOSE_TIMEOUT);
         }

@@ -113,6 +113,8 @@ public final class EventLoops implements MetricSource {
         Future<?> stopped = group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS);
         if (stopped.awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
             loops.values().forEach(NettyLoop::release);
+        } else {
+            LOG.warn("Timed out stopping the event loops");
         }
     }
 

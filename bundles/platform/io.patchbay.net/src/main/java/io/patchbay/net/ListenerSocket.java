@@ -152,7 +152,11 @@ final class ListenerSocket {
             return;
         }
         server = null;
-        closing.close().awaitUninterruptibly(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
+        if (!closing.close().awaitUninterruptibly(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
+            LOG.warn(
+                    "Timed out closing the listener on {}; its address may still be in use",
+                    address);
+        }
         awaitNextIteration(closing.eventLoop());
         if (address instanceof UnixDomainSocketAddress unix) {
             new UnixSocketFile(unix.getPath()).remove();

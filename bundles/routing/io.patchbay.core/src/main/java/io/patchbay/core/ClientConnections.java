@@ -7,6 +7,7 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.support.concurrent.Handover;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.WampError;
@@ -21,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -30,7 +32,6 @@ import java.util.function.Predicate;
 /** Accepts client connections from the transports and closes them on shutdown. Thread-safe. */
 final class ClientConnections implements ConnectionAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
-    private static final Duration TESTAMENT_TIMEOUT = Duration.ofSeconds(5);
 
     private final RouterContext context;
     private final HandshakeService handshakeService;
@@ -96,22 +97,33 @@ final class ClientConnections implements ConnectionAcceptor {
 
     /** Blocks until no call is in flight, or the timeout expires. */
     void awaitCalls(Duration timeout) {
-        await(() -> context.counters().openCalls() == 0, timeout);
+        if (!await(() -> context.counters().openCalls() == 0, timeout)) {
+            LOG.warn("Stopping with {} calls still in flight", context.counters().openCalls());
+        }
     }
 
     /**
-     * Closes connections, and blocks until the testaments of their sessions have reached the
-     * channels to other nodes. Their replicas are withdrawn earlier, so they would be lost if the
-     * channels closed first.
+     * Closes connections, and blocks until their last events have reached the links to other nodes,
+     * and their testaments are stored.
      */
-    void awaitTestamentsOf(Runnable close) {
+    void handOver(Runnable close, Duration timeout) {
+        long start = System.nanoTime();
         List<LoopState> loops = context.loops().all(); // omits a loop once it has no connections
         close.run();
-        if (!await(() -> loops.stream().noneMatch(LoopState::hasQueuedTasks), TESTAMENT_TIMEOUT)) {
-            LOG.warn(
-                    "Stopping with work still queued after {} s; testaments may be lost",
-                    TESTAMENT_TIMEOUT.toSeconds());
-        }
+        Handover.await(
+                () -> CompletableFuture.completedStage(describeRemainder(loops)),
+                () -> true,
+                timeout.minusNanos(System.nanoTime() - start));
+    }
+
+    private List<String> describeRemainder(List<LoopState> loops) {
+        long sessions = context.counters().sessionsWithTestaments.sum();
+        long tasks = loops.stream().mapToLong(LoopState::queuedTasks).sum();
+        return sessions + tasks == 0
+                ? List.of()
+                : List.of(
+                        "the testaments of %d sessions, which their backup nodes publish if they have one, and %d queued messages"
+                                .formatted(sessions, tasks));
     }
 
     /**
@@ -147,6 +159,9 @@ final class ClientConnections implements ConnectionAcceptor {
         for (int start = 0; start < closing.size(); start += batchSize) {
             var batch = closing.subList(start, Math.min(start + batchSize, closing.size()));
             if (!await(() -> batch.stream().noneMatch(handlers::contains), timeout)) {
+                LOG.warn(
+                        "Timed out waiting for {} connections to close",
+                        closing.stream().filter(handlers::contains).count());
                 return;
             }
         }

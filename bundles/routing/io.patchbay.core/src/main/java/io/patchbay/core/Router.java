@@ -30,6 +30,7 @@ import io.patchbay.spi.presence.PresenceService;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.concurrent.Handover;
 import io.patchbay.support.concurrent.LoopWatchdog;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.support.reload.LiveSettings;
@@ -343,7 +344,8 @@ public final class Router {
      * Drains the router: rejects new connections and calls, waits for in-flight calls, then closes
      * all connections.
      */
-    void drain() {
+    void drain(Duration timeout) {
+        long start = System.nanoTime();
         context.startDraining();
         for (Transport transport : transports) {
             try {
@@ -353,8 +355,10 @@ public final class Router {
                         LOG, "Transport failed to stop accepting connections", transport, e);
             }
         }
-        awaitCalls(context.settings().shutdownGrace());
-        connections.awaitTestamentsOf(() -> connections.close(handler -> true));
+        awaitCalls(Collections.min(List.of(context.settings().shutdownGrace(), timeout)));
+        connections.handOver(
+                () -> connections.close(handler -> true),
+                timeout.minusNanos(System.nanoTime() - start));
     }
 
     /**
@@ -366,7 +370,8 @@ public final class Router {
             context.startDraining();
             awaitCalls(
                     Collections.min(List.of(context.settings().shutdownGrace(), MAX_STOP_GRACE)));
-            connections.awaitTestamentsOf(() -> connections.closeAll(STOP_GOODBYE_TIMEOUT));
+            connections.handOver(
+                    () -> connections.closeAll(STOP_GOODBYE_TIMEOUT), Handover.BUNDLE_TIMEOUT);
         }
     }
 

@@ -28,6 +28,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Hashtable;
@@ -71,8 +72,8 @@ public final class RouterServices {
                 ShutdownParticipant.class,
                 new ShutdownParticipant() {
                     @Override
-                    public void drain() {
-                        router.drain();
+                    public void drain(Duration timeout) {
+                        router.drain(timeout);
                     }
                 });
         router.newDataHolders().forEach(holder -> register(DataHolder.class, holder));

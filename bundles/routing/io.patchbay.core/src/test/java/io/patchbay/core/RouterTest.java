@@ -250,7 +250,7 @@ class RouterTest {
     void stopsServingOnShutdown() {
         assertThat(router.newLocalSessions().isServing(Uri.of(RouterKit.REALM))).isTrue();
 
-        runWhileAdvancingLoop(router::drain);
+        runWhileAdvancingLoop(() -> router.drain(Duration.ofMinutes(1)));
 
         assertThat(router.newLocalSessions().isServing(Uri.of(RouterKit.REALM))).isFalse();
     }
@@ -261,7 +261,7 @@ class RouterTest {
         TestClient client = hello(TestClient.ALL_ROLES);
         client.next(Message.Welcome.class);
 
-        runWhileAdvancingLoop(router::drain);
+        runWhileAdvancingLoop(() -> router.drain(Duration.ofMinutes(1)));
 
         assertThat(client.next(Message.Goodbye.class).reason())
                 .isEqualTo(WampError.SYSTEM_SHUTDOWN);
@@ -849,7 +849,8 @@ class RouterTest {
         TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         client.join(RouterKit.REALM);
 
-        CompletableFuture<Void> stopping = CompletableFuture.runAsync(router::drain);
+        CompletableFuture<Void> stopping =
+                CompletableFuture.runAsync(() -> router.drain(Duration.ofMinutes(1)));
         runLoopUntil(stopping::isDone);
         client.expectDisconnect(CloseReason.RESTARTING);
 
@@ -874,7 +875,7 @@ class RouterTest {
         }
         assertThat(turns.hasTasks(realm)).isTrue();
 
-        Thread stopping = Thread.ofPlatform().start(router::drain);
+        Thread stopping = Thread.ofPlatform().start(() -> router.drain(Duration.ofMinutes(1)));
         await().until(
                         () ->
                                 !stopping.isAlive()

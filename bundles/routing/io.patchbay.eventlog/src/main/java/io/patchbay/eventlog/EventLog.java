@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The log of one history rule. It batches the work of one round into one commit. If its files fail,
@@ -395,7 +397,7 @@ final class EventLog {
     private void reportStalledCopy() {
         List<MemberCopy> members =
                 context.nodes().memberNames().stream()
-                        .map(name -> new MemberCopy(name, MemberCopy.Status.STALLED))
+                        .map(name -> new MemberCopy(name, MemberCopy.Status.NO_ROOM))
                         .toList();
         context.lifecycle().onCompared(dataId, members, 0);
     }
@@ -513,7 +515,7 @@ final class EventLog {
     /** Seals this node's stream, and returns what the given nodes still lack. */
     Optional<String> handOver(Set<String> remaining) {
         seal();
-        String name = "the history of " + id.uri() + " in realm " + id.realm();
+        String name = name();
         if (open == null) {
             return Optional.of(name + " cannot be accessed: " + error);
         }
@@ -532,9 +534,32 @@ final class EventLog {
                                 + "; if this lasts, see 'patchbay cluster problems'");
     }
 
-    /** Returns whether the connected nodes have all events of this node, and the seal. */
-    boolean isHandedOver() {
-        return open == null || open.replication.isSealConfirmed();
+    private String name() {
+        return "the history of " + id.uri() + " in realm " + id.realm();
+    }
+
+    /** Describes what the connected nodes lack of this node's events and their {@link #seal}. */
+    Stream<String> describeUnconfirmedSeals() {
+        return open == null
+                ? Stream.empty()
+                : open.replication.describeUnconfirmedSeals().stream()
+                        .map(text -> name() + ": " + text);
+    }
+
+    /** Returns where each stream ends now. */
+    Map<StreamId, Long> ends() {
+        return storage.streams().stream().collect(Collectors.toMap(LogStream::id, LogStream::end));
+    }
+
+    /**
+     * Describes what is missing unless one of the nodes has the events before some {@link #ends}.
+     */
+    Optional<String> describeUncopied(Map<StreamId, Long> ends, Set<String> nodes) {
+        if (open == null) {
+            return Optional.of(name() + " cannot be accessed: " + error);
+        }
+        long bytes = open.replication.uncopiedBytes(ends, nodes);
+        return bytes == 0 ? Optional.empty() : Optional.of(name() + ": " + bytes + " bytes");
     }
 
     /** Closes the files, and fails all that waits. */

@@ -13,6 +13,7 @@ import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.store.MergeRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.concurrent.Handover;
 import io.patchbay.support.reload.LiveSettings;
 
 import org.jspecify.annotations.Nullable;
@@ -25,13 +26,10 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Hashtable;
@@ -42,9 +40,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /** The Declarative Services component that runs the {@link EventLogService}. */
@@ -59,9 +54,6 @@ import java.util.stream.Collectors;
                         target = "(component.name=" + SubscriptionMergeRule.NAME + ")"),
         service = {ManagementProcedures.class, MetricSource.class, DataHolder.class})
 public final class EventLogComponent implements ManagementProcedures, MetricSource, DataHolder {
-    private static final Logger LOG = LoggerFactory.getLogger(EventLogComponent.class);
-    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(3);
-
     private final DedicatedEventLoop loop = new DedicatedEventLoop("patchbay-eventlog");
     private final Set<Cluster> clusters = ConcurrentHashMap.newKeySet();
     private final LiveSettings<EventLogSettings> settings;
@@ -121,13 +113,8 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
         if (registration != null) {
             registration.unregister();
         }
-        try {
-            service.handOver().get(HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("Not all nodes have confirmed the event history; they fetch the rest later");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        service.handOver();
+        Handover.await(service::describeUnconfirmedSeals, () -> true, Handover.BUNDLE_TIMEOUT);
         service.close();
         if (protocol != null) {
             protocol.thenAccept(ServiceRegistration::unregister);
@@ -161,6 +148,11 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     @Override
     public CompletionStage<List<String>> handOver(Set<String> remaining) {
         return service.handOverTo(remaining);
+    }
+
+    @Override
+    public CopyCheck checkCopies() {
+        return service.checkCopies();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.eventlog.SubscriptionListing.SubscriptionStatus;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.EventReader;
@@ -22,6 +23,7 @@ import io.patchbay.support.disk.CopyLifecycle;
 import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.wamp.Dict;
@@ -50,6 +52,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -84,7 +87,6 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
     private final Store store;
     private final DataCatalog catalog;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
-    private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
 
     /** The losses for which an operation is queued. Any thread adds to them. */
     private final Map<LogId, Long> losses = new ConcurrentHashMap<>();
@@ -261,10 +263,6 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         operations.forEach(EventLogService::runIsolated);
         if (due.runFor(MAX_ROUND_NANOS, loop::nanoTime, log -> runIsolated(() -> run(log)))) {
             submit(() -> {});
-        }
-        if (state == State.HANDING_OVER
-                && logs.values().stream().allMatch(EventLog::isHandedOver)) {
-            handedOver.complete(null);
         }
     }
 
@@ -471,7 +469,7 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         var leases = new ArrayList<Disk.Lease>(ids.size());
         for (LogId id : ids) {
             DataOwner owner = EventLog.ownerOf(id);
-            Disk.Lease lease = disk.tryReserve(owner, bytes, false);
+            Disk.Lease lease = disk.tryReserve(owner, bytes, Purpose.ADD);
             if (lease == null) {
                 leases.forEach(Disk.Lease::close);
                 throw Errors.unavailable(disk.refuse(owner, 1));
@@ -758,26 +756,51 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         return detachedKeys.contains(key) ? Records.DETACHED : Records.INCOMPLETE;
     }
 
-    /** See {@link io.patchbay.spi.cluster.DataHolder#handOver}. */
+    /** See {@link DataHolder#handOver}. */
     CompletableFuture<List<String>> handOverTo(Set<String> remaining) {
-        return submitRequest(
-                result -> {
-                    var pending = new ArrayList<>(catalog.describeAllExcept(dataIds()));
-                    if (!loaded.isDone()) {
-                        pending.add("the event history is loading");
-                    }
-                    logs.values().forEach(log -> log.handOver(remaining).ifPresent(pending::add));
-                    due.addAll(logs.values());
-                    result.complete(pending);
+        return describeData(
+                log -> {
+                    due.add(log);
+                    return log.handOver(remaining);
                 });
     }
 
-    /**
-     * Refuses further events and seals the streams of this node.
-     *
-     * @return a future that completes when the connected nodes have all of them
-     */
-    public CompletableFuture<Void> handOver() {
+    /** See {@link DataHolder#checkCopies}. */
+    DataHolder.CopyCheck checkCopies() {
+        var ends = new HashMap<EventLog, Map<StreamId, Long>>();
+        return running ->
+                describeData(
+                        log ->
+                                log.isFailed()
+                                        ? log.describeUncopied(Map.of(), running)
+                                        : log.describeUncopied(
+                                                ends.computeIfAbsent(log, EventLog::ends),
+                                                running));
+    }
+
+    /** Describes all data that is not open, and what the function finds in each open log. */
+    private CompletableFuture<List<String>> describeData(
+            Function<EventLog, Optional<String>> describe) {
+        return submitRequest(
+                result -> {
+                    var found = new ArrayList<>(catalog.describeAllExcept(dataIds()));
+                    if (!loaded.isDone()) {
+                        found.add("the event history is loading");
+                    }
+                    logs.values().forEach(log -> describe.apply(log).ifPresent(found::add));
+                    result.complete(found);
+                });
+    }
+
+    /** Describes what the connected nodes lack after {@link #handOver}. */
+    CompletableFuture<List<String>> describeUnconfirmedSeals() {
+        return CompletableFuture.supplyAsync(
+                () -> logs.values().stream().flatMap(EventLog::describeUnconfirmedSeals).toList(),
+                this::submit);
+    }
+
+    /** Refuses further events and seals the streams of this node. */
+    public void handOver() {
         synchronized (inboxLock) {
             isStopping = true;
             submit(
@@ -787,7 +810,6 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         due.addAll(logs.values());
                     });
         }
-        return handedOver;
     }
 
     /** Closes the files after the queued operations, and fails what still waits. */

@@ -5,6 +5,7 @@ import io.patchbay.eventlog.ReplicationMessage.Fetch;
 import io.patchbay.eventlog.ReplicationMessage.Hole;
 import io.patchbay.eventlog.ReplicationMessage.Records;
 import io.patchbay.support.disk.CopyState;
+import io.patchbay.support.disk.Disk;
 import io.patchbay.support.disk.MemberCopy;
 import io.patchbay.support.disk.MemberCopy.Status;
 import io.patchbay.support.disk.Range;
@@ -41,9 +42,6 @@ final class LogFetcher {
 
     /** The time for which readers wait at a new hole for the members that do not answer. */
     private static final long REPAIR_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
-
-    /** The backlog up to which a node that has caught up with a source merely lags behind it. */
-    private static final long MAX_LAG_BYTES = 64 << 20;
 
     private static final int MAX_HOLES_PER_FETCH = 256;
 
@@ -89,9 +87,6 @@ final class LogFetcher {
         /** What the source has said of its own copy when it last had no more to send. */
         Status ownCopy = Status.INCOMPLETE;
 
-        /** The backlog that is no reason to stop serving. */
-        long toleratedBytes;
-
         boolean isSupplying() {
             return state == SourceState.SYNCING || state == SourceState.SYNCED;
         }
@@ -101,10 +96,6 @@ final class LogFetcher {
         this.storage = storage;
         this.context = context;
         onPeersChanged();
-        if (storage.is(CopyState.COMPLETE)) {
-            // Other nodes may have applied a new rule first, which must not make this one unready.
-            sources.values().forEach(source -> source.toleratedBytes = MAX_LAG_BYTES);
-        }
     }
 
     void onPeersChanged() {
@@ -146,7 +137,8 @@ final class LogFetcher {
         boolean hasMoreHoles =
                 source.fetch.holes().size() == MAX_HOLES_PER_FETCH && records.bytes() > 0;
         source.fetch = null;
-        if (needsRoom(records) && !storage.own().hasRoom()) {
+        Disk.Purpose purpose = storage.is(CopyState.COPYING) ? Disk.Purpose.MOVE : Disk.Purpose.ADD;
+        if (needsRoom(records) && !storage.own().hasRoom(purpose)) {
             storage.append(records.chunks().stream().filter(storage::isRepair).toList());
             source.remainingBytes = Math.max(0, records.remainingBytes()) + records.bytes();
             suspend(source, SourceState.NO_ROOM);
@@ -163,7 +155,7 @@ final class LogFetcher {
             suspend(source, SourceState.UNAVAILABLE);
         } else if (!hasMore) {
             source.state = SourceState.SYNCED;
-            source.toleratedBytes = MAX_LAG_BYTES;
+
             source.ownCopy = ownCopyOf(records);
         } else if (!source.isSupplying()) {
             source.state = SourceState.SYNCING;
@@ -341,13 +333,13 @@ final class LogFetcher {
     }
 
     private Status statusOf(Source source, boolean hasNewHoles) {
-        boolean isAhead = source.remainingBytes > source.toleratedBytes;
+        boolean isAhead = source.remainingBytes > 0;
         return switch (source.state) {
             case SYNCING -> isAhead ? Status.AHEAD : Status.PENDING;
-            case SYNCED -> isAhead ? Status.AHEAD : hasNewHoles ? Status.PENDING : source.ownCopy;
+            case SYNCED -> hasNewHoles ? Status.PENDING : source.ownCopy;
             // A pause in a long copy must not end it, unless another node has supplied the rest.
             case UNAVAILABLE -> isAhead && !hasCompleteSource() ? Status.AHEAD : Status.UNAVAILABLE;
-            case NO_ROOM -> Status.STALLED;
+            case NO_ROOM -> Status.NO_ROOM;
         };
     }
 

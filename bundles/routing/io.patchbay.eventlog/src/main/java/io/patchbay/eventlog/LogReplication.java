@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -186,10 +187,71 @@ final class LogReplication {
         reportShorterCopy();
     }
 
-    /** Returns whether all connected nodes know that this node's stream has ended. */
-    boolean isSealConfirmed() {
-        var sealed = new Copy(storage.own().id(), storage.own().end(), true);
-        return peers.values().stream().allMatch(peer -> peer.confirmed.contains(sealed));
+    /** Describes the connected nodes that do not know yet that this node's stream has ended. */
+    List<String> describeUnconfirmedSeals() {
+        LogStream own = storage.own();
+        var sealed = new Copy(own.id(), own.end(), true);
+        return peers.entrySet().stream()
+                .filter(peer -> !peer.getValue().confirmed.contains(sealed))
+                .map(
+                        peer ->
+                                "node %s lacks its end and %d bytes"
+                                        .formatted(
+                                                peer.getKey().name(),
+                                                own.end() - endOf(peer.getValue(), own)))
+                .toList();
+    }
+
+    /** Returns how far a peer has confirmed the events that this node keeps of a stream. */
+    private static long endOf(PeerState peer, LogStream stream) {
+        return peer.confirmed.stream()
+                .filter(copy -> copy.stream().equals(stream.id()))
+                .mapToLong(copy -> Math.clamp(copy.end(), stream.start(), stream.end()))
+                .findAny()
+                .orElse(stream.start());
+    }
+
+    /**
+     * Returns the size of the events that the most complete of some nodes lacks, or 0 if one of
+     * them has all that precede the given ends.
+     */
+    long uncopiedBytes(Map<StreamId, Long> ends, Set<String> nodes) {
+        long now = context.loop().nanoTime();
+        long least = storage.streams().stream().mapToLong(it -> it.end() - it.start()).sum();
+        for (Map.Entry<Peer, PeerState> peer : peers.entrySet()) {
+            PeerState state = peer.getValue();
+            // A node that has lost or detached its copy stops fetching.
+            if (nodes.contains(peer.getKey().name())
+                    && now - state.fetchedAtNanos < 2 * LogFetcher.COMPARE_INTERVAL_NANOS
+                    && !state.start.mayBeShorter(now)) {
+                least = Math.min(least, bytesMissingFrom(peer.getKey(), state, ends));
+            }
+        }
+        return least;
+    }
+
+    private long bytesMissingFrom(Peer peer, PeerState state, Map<StreamId, Long> ends) {
+        long bytes =
+                state.holes.stream()
+                        .filter(this::canFill)
+                        .mapToLong(hole -> hole.range().bytes())
+                        .sum();
+        boolean lacksCoveredEvents = bytes > 0;
+        // What the peer writes itself reaches this node before the peer lists it.
+        Optional<StreamId> written =
+                state.confirmed.stream()
+                        .map(Copy::stream)
+                        .filter(stream -> stream.origin() == peer.origin())
+                        .max(Comparator.comparingLong(StreamId::epoch));
+        for (LogStream stream : storage.streams()) {
+            if (!written.equals(Optional.of(stream.id()))) {
+                long end = endOf(state, stream);
+                bytes += stream.end() - end;
+                lacksCoveredEvents |=
+                        end < Math.min(stream.end(), ends.getOrDefault(stream.id(), 0L));
+            }
+        }
+        return lacksCoveredEvents ? bytes : 0;
     }
 
     /** Returns the nodes that lack something of this copy, other than what they still write. */

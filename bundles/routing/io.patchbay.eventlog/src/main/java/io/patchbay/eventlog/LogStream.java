@@ -5,6 +5,7 @@ import io.patchbay.journal.JournalReader;
 import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk.Purpose;
 import io.patchbay.support.disk.PrivateFiles;
 import io.patchbay.support.disk.Range;
 import io.patchbay.wamp.Uri;
@@ -264,8 +265,8 @@ final class LogStream implements AutoCloseable {
         }
     }
 
-    boolean hasRoom() {
-        return journal.hasRoom();
+    boolean hasRoom(Purpose purpose) {
+        return journal.hasRoom(purpose);
     }
 
     /**

@@ -815,7 +815,7 @@ class EventLogServiceTest {
         publish(a, 1);
         Disk disk = Disk.open(root);
         long mostOfDisk = (root.toFile().getUsableSpace() - (1L << 30)) / 10 * 9;
-        Disk.Lease full = disk.tryReserve(EventLog.ownerOf(LOG), mostOfDisk, true);
+        Disk.Lease full = disk.tryReserve(EventLog.ownerOf(LOG), mostOfDisk, Disk.Purpose.DRAIN);
         try (disk;
                 full) {
             assertThatThrownBy(() -> publish(a, 2))

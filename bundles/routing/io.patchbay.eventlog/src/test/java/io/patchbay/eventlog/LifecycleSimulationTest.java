@@ -70,7 +70,7 @@ class LifecycleSimulationTest {
         /** The logs that have ever existed. */
         final Set<LogId> created = new HashSet<>();
 
-        /** For each node, the logs that predate its disk and that it has not been ready with. */
+        /** For each node, the logs that predate its disk and that it may not have copied. */
         final Map<SimulatedNode, Set<LogId>> owed = new HashMap<>();
 
         Run(int seed, SimulatedCluster cluster) {
@@ -210,7 +210,9 @@ class LifecycleSimulationTest {
             cluster.advance(Duration.ofSeconds(10));
             for (SimulatedNode node : running()) {
                 if (node.isReady()) {
-                    owed.get(node).removeAll(rules);
+                    if (cluster.nodes.stream().allMatch(SimulatedNode::isUp)) {
+                        owed.get(node).removeAll(rules); // a serving node may still be copying
+                    }
                     for (SimulatedNode other : running()) {
                         assertThat(events(node))
                                 .as("%s: %s", name, node.name)

@@ -1,5 +1,6 @@
 package io.patchbay.eventlog;
 
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.history.EventReader;
 import io.patchbay.spi.history.LogId;
@@ -360,6 +361,15 @@ final class SimulatedCluster implements AutoCloseable {
                     wait,
                     null,
                     RealmQuotas.NONE);
+        }
+
+        /** Polls a check of this node, and runs only this node until it has answered. */
+        List<String> uncopied(DataHolder.CopyCheck check) {
+            CompletableFuture<List<String>> answer = check.poll(reachable()).toCompletableFuture();
+            while (!answer.isDone()) {
+                loop.step();
+            }
+            return answer.resultNow();
         }
 
         boolean isReady() {

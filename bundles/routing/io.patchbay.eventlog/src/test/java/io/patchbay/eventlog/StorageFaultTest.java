@@ -460,9 +460,14 @@ class StorageFaultTest {
 
     /** All nodes share one budget, so only events that have reserved their space are written. */
     private void advanceWithFullShare(Duration time) {
+        advanceWithDiskFilledTo(90, time);
+    }
+
+    private void advanceWithDiskFilledTo(int percent, Duration time) {
         Disk disk = Disk.open(root);
-        long mostOfDisk = (root.toFile().getUsableSpace() - (1L << 30)) / 10 * 9;
-        Disk.Lease full = disk.tryReserve(EventLog.ownerOf(cluster.log), mostOfDisk, true);
+        long mostOfDisk = (root.toFile().getUsableSpace() - (1L << 30)) / 100 * percent;
+        Disk.Lease full =
+                disk.tryReserve(EventLog.ownerOf(cluster.log), mostOfDisk, Disk.Purpose.DRAIN);
         try (disk;
                 full) {
             cluster.settle();
@@ -502,15 +507,32 @@ class StorageFaultTest {
     }
 
     @Test
-    void staysUnreadyAfterRestartWhileFirstCopyDoesNotFit() {
+    void firstCopyMayExceedShare() {
+        startCluster(2, 1000, 1 << 20);
+        publish(a, 3, 1);
+        b.loseDisk();
+        b.start();
+        b.linkAll();
+        advanceWithFullShare(Duration.ofSeconds(1));
+
+        assertThat(b.heldEvents()).isEqualTo(3);
+    }
+
+    @Test
+    void servesOtherRealmsWhileFirstCopyDoesNotFit() {
         startCluster(2, 1000, 1 << 20);
         publish(a, 3, 1);
         b.loseDisk();
         for (int start = 0; start < 2; start++) {
             b.start();
             b.linkAll();
-            advanceWithFullShare(Duration.ofSeconds(70));
-            assertThat(b.service.unmetCondition().orElseThrow()).contains("n0", "add disk space");
+            advanceWithDiskFilledTo(98, Duration.ofSeconds(12));
+            assertThat(b.isReady()).isTrue();
+            assertThat(b.heldEvents()).isZero();
+            assertThat(a.uncopied(a.service.checkCopies()))
+                    .singleElement()
+                    .asString()
+                    .endsWith(" bytes");
             b.kill();
         }
     }

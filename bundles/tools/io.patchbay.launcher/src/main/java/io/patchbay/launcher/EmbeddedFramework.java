@@ -34,7 +34,7 @@ final class EmbeddedFramework {
     /** A normal phase of the startup. The deployer itself reports bundles that are slow. */
     private static final List<String> BUNDLES_STARTING = List.of("bundles are starting");
 
-    private static final long STOP_TIMEOUT_MS = 10_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration NOT_READY_WARNING_DELAY = Duration.ofSeconds(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(100);
@@ -148,13 +148,14 @@ final class EmbeddedFramework {
         return framework.getBundleContext();
     }
 
-    void stop() throws InterruptedException {
+    /** Returns whether all bundles have stopped in time. */
+    boolean stop() throws InterruptedException {
         try {
             framework.stop();
         } catch (BundleException e) {
             LOG.error("Failed to stop the OSGi framework", e);
         }
-        framework.waitForStop(STOP_TIMEOUT_MS);
+        return hasStopped(STOP_TIMEOUT);
     }
 
     /**

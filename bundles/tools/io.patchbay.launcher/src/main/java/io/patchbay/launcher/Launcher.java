@@ -122,7 +122,10 @@ final class Launcher {
         try {
             LOG.info("Patchbay is stopping");
             kernel.drain(drainTimeout);
-            kernel.stop();
+            if (!kernel.stop()) {
+                LOG.warn(
+                        "Timed out stopping the bundles; the next start recovers their files as after a crash");
+            }
             dataLock.close();
             LOG.info("Patchbay has stopped");
         } catch (IOException | RuntimeException e) {

@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
 record LauncherSettings(
         @Setting(key = "drain.timeout", byDefault = "15s", max = "1h")
                 @Description(
-                        "Time allowed for in-flight work to drain at shutdown. Inbound"
+                        "Time allowed at shutdown for finishing calls, publishing testaments and"
+                                + " copying stored data to other nodes. What is left is logged. Inbound"
                                 + " bridge mappings stop first and may use up to half of this time.")
                 Duration drainTimeout,
         @Setting(key = "watch.interval", byDefault = "500ms", min = "50ms", max = "1m")

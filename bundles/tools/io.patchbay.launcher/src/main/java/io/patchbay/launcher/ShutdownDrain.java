@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Drains the router before the framework stops: runs the phases of all {@code ShutdownParticipant}
@@ -21,6 +21,9 @@ import java.util.function.Consumer;
 final class ShutdownDrain {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownDrain.class);
     private static final String PARTICIPANT = "io.patchbay.spi.deploy.ShutdownParticipant";
+
+    /** Lets a participant that has run out of time log what it has left. */
+    private static final Duration REPORT_TIME = Duration.ofSeconds(2);
 
     private final BundleContext system;
     private final Duration timeout;
@@ -31,34 +34,38 @@ final class ShutdownDrain {
     }
 
     void run() throws InterruptedException {
-        long start = System.nanoTime();
-        if (!runPhase("stopSources", timeout.dividedBy(2))) {
-            LOG.warn("Timed out waiting for sources to stop; continuing the shutdown");
-        }
-        if (!runPhase("drain", timeout.minusNanos(System.nanoTime() - start))) {
-            LOG.warn(
-                    "Draining sessions timed out after {} s; continuing the shutdown",
-                    timeout.toSeconds());
-        }
+        long deadline = System.nanoTime() + timeout.toNanos();
+        runPhase("stopSources", "stopping the inbound mappings", timeout.dividedBy(2));
+        runPhase("drain", "closing the sessions", until(deadline));
+        runPhase("handOver", "handing over the stored data", until(deadline));
     }
 
-    /** Runs a phase on all participants concurrently and returns false on timeout. */
-    @SuppressWarnings("unchecked") // a participant is a Consumer<String>
-    private boolean runPhase(String phase, Duration limit) throws InterruptedException {
+    private static Duration until(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
+    }
+
+    /** Runs a phase on all participants concurrently. */
+    @SuppressWarnings("unchecked") // a participant is a BiConsumer<String, Duration>
+    private void runPhase(String phase, String activity, Duration limit)
+            throws InterruptedException {
         Executor threads = Thread.ofPlatform().name("patchbay-drain").daemon()::start;
         var running =
                 Services.find(system, PARTICIPANT, null).stream()
-                        .map(reference -> (Consumer<String>) system.getService(reference))
+                        .map(
+                                reference ->
+                                        (BiConsumer<String, Duration>) system.getService(reference))
                         .filter(Objects::nonNull)
-                        .map(each -> CompletableFuture.runAsync(() -> each.accept(phase), threads))
+                        .map(
+                                each ->
+                                        CompletableFuture.runAsync(
+                                                () -> each.accept(phase, limit), threads))
                         .toArray(CompletableFuture<?>[]::new);
         try {
-            CompletableFuture.allOf(running).get(limit.toMillis(), MILLISECONDS);
+            CompletableFuture.allOf(running).get(limit.plus(REPORT_TIME).toMillis(), MILLISECONDS);
         } catch (TimeoutException e) {
-            return false;
+            LOG.warn("Timed out {}; continuing the shutdown", activity);
         } catch (ExecutionException e) {
-            LOG.error("Failed to drain sessions; continuing the shutdown", e.getCause());
+            LOG.error("Failed while {}; continuing the shutdown", activity, e.getCause());
         }
-        return true;
     }
 }

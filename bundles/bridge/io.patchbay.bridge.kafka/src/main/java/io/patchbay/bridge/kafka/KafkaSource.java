@@ -719,7 +719,10 @@ final class KafkaSource implements Source, ConsumerRebalanceListener {
         lifecycle = Lifecycle.CLOSING;
         task.wake();
         try {
-            task.join(CLOSE_TIMEOUT.multipliedBy(2).plusNanos(DRAIN_TIMEOUT_NS));
+            if (!task.join(CLOSE_TIMEOUT.multipliedBy(2).plusNanos(DRAIN_TIMEOUT_NS))) {
+                LOG.warn(
+                        "Timed out closing a Kafka consumer; records after its last commit will be delivered again");
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -429,7 +429,10 @@ final class MqttSource implements Source, MqttListener, SessionDrainer.Progress 
     @Override
     public void close() {
         stopDelivering();
-        inFlight.await(DRAIN_TIMEOUT);
+        int remaining = inFlight.await(DRAIN_TIMEOUT);
+        if (remaining > 0) {
+            LOG.warn("Closing an MQTT source with {} unacknowledged messages", remaining);
+        }
         release().toCompletableFuture().join();
     }
 

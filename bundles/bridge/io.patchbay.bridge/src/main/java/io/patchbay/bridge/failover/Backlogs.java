@@ -54,8 +54,12 @@ final class Backlogs {
         progressNanos = null;
     }
 
-    /** Returns the state of each member. This node is one, unless it reaches no other. */
-    synchronized List<MemberCopy> memberCopies(long now) {
+    /**
+     * Returns the state of each member. This node is one, unless it reaches no other.
+     *
+     * @param canWrite whether this node's disk takes all replicas
+     */
+    synchronized List<MemberCopy> memberCopies(long now, boolean canWrite) {
         Set<String> alive = peers.reachableNames();
         byNode.keySet().retainAll(alive);
         if (alive.size() <= 1) {
@@ -73,7 +77,7 @@ final class Backlogs {
                 .map(
                         node ->
                                 alive.contains(node)
-                                        ? copyOf(node, idle, now)
+                                        ? copyOf(node, idle, now, canWrite)
                                         : new MemberCopy(
                                                 node,
                                                 Status.UNREACHABLE,
@@ -90,11 +94,12 @@ final class Backlogs {
         return Duration.ofNanos(now - progressNanos);
     }
 
-    private MemberCopy copyOf(String node, Duration idle, long now) {
+    private MemberCopy copyOf(String node, Duration idle, long now, boolean canWrite) {
         boolean isStalled = idle.compareTo(CatchUpGate.TIMEOUT) > 0;
         Backlog backlog = byNode.get(node);
         if (backlog != null && backlog.bytes() > 0) {
-            return new MemberCopy(node, isStalled ? Status.STALLED : Status.AHEAD, backlog.bytes());
+            Status stall = canWrite ? Status.STALLED : Status.NO_ROOM;
+            return new MemberCopy(node, isStalled ? stall : Status.AHEAD, backlog.bytes());
         }
         if (backlog != null) {
             return new MemberCopy(node, backlog.isSource() ? Status.COMPLETE : Status.INCOMPLETE);

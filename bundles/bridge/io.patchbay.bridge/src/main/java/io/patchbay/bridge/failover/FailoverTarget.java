@@ -19,9 +19,4 @@ public interface FailoverTarget {
      *     this queue, so its size limit does not apply
      */
     CompletionStage<Void> takeOver(List<QueuedEvent> events, boolean isUrgent);
-
-    /** Returns whether the events fit without causing any to be dropped. */
-    default boolean hasRoomFor(List<QueuedEvent> events) {
-        return true;
-    }
 }

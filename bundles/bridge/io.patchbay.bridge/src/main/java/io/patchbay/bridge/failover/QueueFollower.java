@@ -7,6 +7,7 @@ import io.patchbay.bridge.queue.OutboxReplica;
 import io.patchbay.bridge.queue.QueueJournal;
 import io.patchbay.journal.JournalRecord;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,8 +60,7 @@ record QueueFollower(
             String leader = replica.queue.node();
             boolean isPresent = query.nodes().contains(leader);
             replica.isLeaderReplaced |= query.isNew() && !isPresent;
-            boolean isFollowing = isPresent && !replica.isOrphan && fetcherOf(replica) != null;
-            if (!isFollowing
+            if (!isFollowing(replica, query.nodes())
                     && (isPresent || canFailOver(replica))
                     && (required.contains(replica.queue.name())
                             || failoverTargets.apply(replica.queue.name()).isPresent())) {
@@ -68,6 +68,13 @@ record QueueFollower(
             }
         }
         return bytes;
+    }
+
+    /** Returns whether one of the nodes is known to have the original of a replica. */
+    boolean isFollowing(QueueReplica replica, Set<String> nodes) {
+        return nodes.contains(replica.queue.node())
+                && !replica.isOrphan
+                && fetcherOf(replica) != null;
     }
 
     /** Dead letters are not urgent, so they stay with a node that only restarts. */
@@ -111,7 +118,8 @@ record QueueFollower(
     }
 
     /** Applies new records and the acknowledged position from the leader. */
-    void applyRecords(QueuePeer peer, QueueReplicationMessage.Records update) throws IOException {
+    void applyRecords(QueuePeer peer, QueueReplicationMessage.Records update, Purpose purpose)
+            throws IOException {
         QueueReplica replica = replicas.open(update.queue(), loop.nanoTime());
         OutboxReplica content = replica.outbox;
         if (fetcherOf(replica) == null) {
@@ -120,7 +128,7 @@ record QueueFollower(
         replicas.acknowledge(
                 replica.queue, content, update.acknowledgedPosition(), update.missing());
         if (update.startPosition() <= content.end()) {
-            Disk.Lease space = content.reserve(update.records());
+            Disk.Lease space = content.reserve(update.records(), purpose);
             try (space) {
                 for (var record : update.records()) {
                     content.add(record);
@@ -129,6 +137,9 @@ record QueueFollower(
             }
         }
         replica.sequence = update.sequence();
+        replica.isLeaderDamaged =
+                update.missing().stream()
+                        .anyMatch(range -> range.end() > content.acknowledgedPosition());
         reportProgress(replica, peer);
     }
 

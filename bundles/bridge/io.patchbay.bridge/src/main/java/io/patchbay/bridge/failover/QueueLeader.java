@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The leader side of queue replication. Sends the new records and acknowledged position of a local
@@ -65,6 +67,7 @@ final class QueueLeader {
     private final QueuePeers peers;
     private final QueueReplicaStore replicas;
     private final EventLoopExecutor loop;
+    private final Supplier<@Nullable QueueLeader> deadLetters;
     private final long startNanos;
     private final long initialEnd;
 
@@ -112,6 +115,11 @@ final class QueueLeader {
     /** The end of the queue when the follower was selected, or events were last taken over. */
     private long catchUpPosition;
 
+    /** The start of the queue, and the end of its dead letters, at one recent time. */
+    private long heldStart;
+
+    private long heldDeadLettersEnd;
+
     /** When a repair last made progress or was not needed. */
     private long repairNanos;
 
@@ -119,12 +127,18 @@ final class QueueLeader {
     private record Waiter(
             long from, long position, long sinceNanos, CompletableFuture<Void> done) {}
 
+    /**
+     * @param deadLetters returns the leader of the journal to which this queue passes events, if
+     *     any
+     */
     QueueLeader(
             String name,
             ReplicatedQueue queue,
             QueuePeers peers,
             QueueReplicaStore replicas,
+            Supplier<@Nullable QueueLeader> deadLetters,
             EventLoopExecutor loop) {
+        this.deadLetters = deadLetters;
         this.name = name;
         this.queue = queue;
         this.files = queue.files();
@@ -178,11 +192,72 @@ final class QueueLeader {
 
     /** Returns the bytes that lack a second copy on the given nodes, apart from the usual lag. */
     long backlogBytes(Set<String> nodes) {
-        QueuePeer current = follower;
-        return current != null && peers.all().contains(current) && nodes.contains(follower())
+        return hasFollowerAmong(nodes)
                 ? unreplicatedBytesBefore(catchUpPosition)
                         + (files.isAwaitingRepair() ? files.holeBytes() : 0)
                 : queuedBytes();
+    }
+
+    private boolean hasFollowerAmong(Set<String> nodes) {
+        QueuePeer current = follower;
+        return current != null && peers.all().contains(current) && nodes.contains(follower());
+    }
+
+    long end() {
+        return files.journal().end();
+    }
+
+    /** Describes what is missing unless one of the nodes has the events before a position. */
+    Optional<String> describeUncopied(long end, Set<String> nodes) {
+        if (!hasFollowerAmong(nodes)) {
+            return queuedBytes() == 0
+                    ? Optional.empty()
+                    : Optional.of(
+                            queueId()
+                                    + ": "
+                                    + queuedBytes()
+                                    + " bytes, which no running node follows");
+        }
+        return unreplicatedBytesBefore(Math.min(end, end())) == 0
+                ? Optional.empty()
+                : Optional.of(
+                        queueId()
+                                + ": "
+                                + unreplicatedBytes()
+                                + " bytes, which "
+                                + follower()
+                                + " has not confirmed");
+    }
+
+    /** Returns whether there is nothing before a position that the follower is about to confirm. */
+    private boolean isSettledBefore(long position) {
+        long safe = safePosition();
+        return follower == null
+                || isFollowerSilent()
+                || safe >= position
+                || oversized.toList().stream()
+                        .anyMatch(range -> range.start() <= safe && position <= range.end());
+    }
+
+    /**
+     * Returns the position before which the follower may discard its copy. An event that has left
+     * the queue may have become a dead letter, which must have a copy first.
+     */
+    private long discardablePosition(long start) {
+        QueueLeader letters = deadLetters.get();
+        if (letters == null) {
+            return start;
+        }
+        long end = letters.end();
+        boolean isFree = sentAckPosition >= replicatedPosition || letters.isSettledBefore(end);
+        if (!isFree && !letters.isSettledBefore(heldDeadLettersEnd)) {
+            return sentAckPosition;
+        }
+        // Steps from one pair of positions to the next, because new dead letters may never cease.
+        long position = isFree ? start : Math.max(sentAckPosition, Math.min(heldStart, start));
+        heldStart = start;
+        heldDeadLettersEnd = end;
+        return position;
     }
 
     /** Adds the events that were just taken over to the backlog. */
@@ -371,13 +446,16 @@ final class QueueLeader {
         if (current == null || isInFlight) {
             return;
         }
-        long acknowledgedPosition = files.journal().start();
-        long from = Math.max(replicatedPosition, acknowledgedPosition);
+        long from = Math.max(replicatedPosition, files.journal().start());
         // The first message only queries the follower's existing position.
         List<JournalRecord> records =
                 sentAckPosition < 0 || !current.isWritable() ? List.of() : readBatch(from, current);
         // Records that were acknowledged during the read must not look like a hole.
-        acknowledgedPosition = files.journal().start();
+        long start = files.journal().start();
+        long acknowledgedPosition = discardablePosition(start);
+        if (start > Math.max(replicatedPosition, acknowledgedPosition)) {
+            records = List.of(); // they do not continue the replica
+        }
         if (sentAckPosition < 0) {
             // Until it has reported, the follower may hold other records at the same positions.
             acknowledgedPosition = 0;

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,13 +26,16 @@ final class QueueMover {
     /** A queue that drains is left alone, because moving events reorders and may duplicate them. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(3);
 
+    /** A queue that drains slowly is moved after this time. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
+
     private final QueueLeader leader;
     private final QueueJournal files;
     private final QueuePeers peers;
     private final EventLoopExecutor loop;
     private List<String> targets = List.of();
     private int refusals;
-    private int batchBytes = Integer.MAX_VALUE;
+    private @Nullable Long handoverNanos;
     private long lastStart = -1;
     private long progressNanos;
     private @Nullable QueuePeer awaitedPeer;
@@ -47,7 +52,15 @@ final class QueueMover {
 
     /** Continues to move the queue, and describes what is left. */
     Optional<String> handOver(Set<String> remaining) throws IOException {
-        targets = remaining.stream().sorted().toList();
+        // The follower comes first, because it frees as much of its replica as it takes.
+        targets =
+                remaining.stream()
+                        .sorted(
+                                Comparator.comparing(
+                                                (String node) -> !node.equals(leader.follower()))
+                                        .thenComparing(node -> node))
+                        .toList();
+        handoverNanos = Objects.requireNonNullElse(handoverNanos, loop.nanoTime());
         sendNextBatch();
         long start = files.journal().start();
         long bytes = files.journal().end() - start;
@@ -64,12 +77,19 @@ final class QueueMover {
                 : Optional.of(leader.queueId() + ": updating its copy");
     }
 
-    private boolean isStalled(long start) {
+    /** Lets the queue drain again at the next handover. */
+    void reset() {
+        handoverNanos = null;
+    }
+
+    private boolean mustMove(long start) {
         if (start != lastStart) {
             lastStart = start;
             progressNanos = loop.nanoTime();
         }
-        return loop.nanoTime() - progressNanos >= STALL_TIMEOUT.toNanos();
+        return loop.nanoTime() - progressNanos >= STALL_TIMEOUT.toNanos()
+                || (handoverNanos != null
+                        && loop.nanoTime() - handoverNanos >= DRAIN_TIMEOUT.toNanos());
     }
 
     private void sendNextBatch() throws IOException {
@@ -78,7 +98,7 @@ final class QueueMover {
             leader.queue.acknowledge(movedEnd); // a failed deletion must not repeat the batch
             return;
         }
-        if (!isStalled(start)
+        if (!mustMove(start)
                 || start == files.journal().end()
                 || leader.isAwaitingFollower()
                 || (awaitedPeer != null && peers.all().contains(awaitedPeer))) {
@@ -90,8 +110,8 @@ final class QueueMover {
             onRefused(target, "its bridge does not run");
             return;
         }
-        batchBytes = Math.min(batchBytes, peer.batchBytes());
-        QueueJournal.Batch batch = files.read(start, files.journal().end(), batchBytes);
+
+        QueueJournal.Batch batch = files.read(start, files.journal().end(), peer.batchBytes());
         List<JournalRecord> records =
                 switch (leader.queue) {
                     case DeadLetterQueue deadLetters -> deadLetters.retainExisting(batch.records());
@@ -118,7 +138,7 @@ final class QueueMover {
             onRefused(peer.node().name(), reply.error());
         } else if (reply.queue().equals(leader.queueId())) {
             error = "";
-            batchBytes *= 2;
+
             movedEnd = reply.end();
             files.markSkipped(files.journal().holes(), reply.end());
             leader.queue.acknowledge(reply.end());
@@ -129,10 +149,9 @@ final class QueueMover {
         }
     }
 
-    /** The next attempt offers less to another node. */
+    /** The next attempt tries another node. */
     private void onRefused(String node, String reason) {
         error = "node " + node + " cannot take them: " + reason;
         refusals++;
-        batchBytes = Math.max(1, batchBytes / 4);
     }
 }

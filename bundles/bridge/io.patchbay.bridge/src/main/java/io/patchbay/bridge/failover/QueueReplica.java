@@ -25,6 +25,9 @@ final class QueueReplica {
     /** Whether the leader has lost the queue or was removed, so the events must be taken over. */
     boolean isOrphan;
 
+    /** Whether the leader lacks events that this replica may have. */
+    boolean isLeaderDamaged;
+
     /** Whether the upcoming failover was announced to the other nodes. */
     boolean isAnnounced;
 

@@ -22,9 +22,11 @@ import io.patchbay.journal.JournalRecord;
 import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.disk.CopyLifecycle;
 import io.patchbay.support.disk.CopyState;
+import io.patchbay.support.disk.Disk.Purpose;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +52,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -72,7 +75,6 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     private static final long VERIFY_BYTES = 4 << 20;
 
     private static final int REPORT_INTERVAL_TICKS = 5;
-    private static final long FLUSH_TIMEOUT_MILLIS = 1000;
 
     private final QueuedEventCodec codec;
     private final CopyLifecycle lifecycle = new CopyLifecycle("bridge", "the bridge data");
@@ -84,12 +86,13 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     private final Backlogs backlogs = new Backlogs(peers);
     private final Map<String, ReplicationHandle> localQueues = new ConcurrentHashMap<>();
     private final QueueReplicaStore replicas;
+    private final DrainedQueues drainedQueues;
     private final QueueFollower follower;
     private final boolean isEnabled;
     private final AtomicBoolean isPushScheduled = new AtomicBoolean();
 
-    /** Mappings whose replicas could not be written on this node. Confined to the loop. */
-    private final Set<String> failedMappings = new HashSet<>();
+    /** Mappings whose replicas could not be written on this node. */
+    private final Set<String> failedMappings = ConcurrentHashMap.newKeySet();
 
     /** The directories of the queues that must have a second copy, open or not, by queue name. */
     private volatile Map<String, Path> requiredQueues = Map.of();
@@ -132,7 +135,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         @Override
         public void close() {
             if (localQueues.remove(leader.name, this)) {
-                execute(leader::onQueueClosed);
+                execute(() -> onQueueClosed(leader));
                 advertiseMappings();
             }
         }
@@ -166,6 +169,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         this.loop = loop;
         this.isEnabled = !failoverTimeout.isZero();
         this.replicas = new QueueReplicaStore(directory, realms, loop.nanoTime());
+        this.drainedQueues = new DrainedQueues(directory.resolveSibling("_drained"));
         this.codec = new QueuedEventCodec(formats);
         this.follower =
                 new QueueFollower(replicas, peers, this::findFailoverTarget, failoverTimeout, loop);
@@ -241,10 +245,6 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                     if (events.size() < move.records().size()) {
                         throw new IOException("an event cannot be decoded");
                     }
-                    if (!target.hasRoomFor(events)) {
-                        throw new IOException(
-                                "the queue is full; restore its destination, or raise queue.bytes_max");
-                    }
                     return takeOver(outbox, target, move.records(), events, true);
                 });
     }
@@ -272,7 +272,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                     return CompletableFuture.completedStage(batch.size());
                 },
                 move -> {
-                    deadLetters.takeOverIfRoom(move.records());
+                    deadLetters.takeOverRecords(move.records());
                     return CompletableFuture.completedStage(null);
                 });
     }
@@ -287,7 +287,12 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
             ReplicatedQueue queue,
             QueueFollower.Importer importer,
             MoveTarget moveTarget) {
-        var leader = new QueueLeader(name, queue, peers, replicas, loop);
+        Supplier<@Nullable QueueLeader> deadLetters =
+                () -> {
+                    ReplicationHandle handle = localQueues.get(name + QueueId.DEAD_LETTERS);
+                    return handle == null ? null : handle.leader;
+                };
+        var leader = new QueueLeader(name, queue, peers, replicas, deadLetters, loop);
         var localQueue =
                 new ReplicationHandle(
                         leader,
@@ -305,6 +310,18 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
             schedulePush();
         }
         return localQueue;
+    }
+
+    private void onQueueClosed(QueueLeader leader) {
+        leader.onQueueClosed();
+        QueueJournal files = leader.queue.files();
+        long start = files.journal().start();
+        if (start > 0
+                && start == leader.end()
+                && !files.follower().isEmpty()
+                && files.missing().isEmpty()) {
+            drainedQueues.add(files.id(), start);
+        }
     }
 
     /** A task that performs blocking file I/O. */
@@ -370,11 +387,15 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         isTickScheduled.set(false);
         verify();
         follower.checkFailover();
+        if (!peers.isLeaving()) {
+            localQueues.values().forEach(queue -> queue.mover.reset());
+        }
         push();
         if (++ticks % REPORT_INTERVAL_TICKS == 0) {
             peers.all().stream().filter(QueuePeer::isWritable).forEach(follower::reportReplicas);
         }
         queryBacklogs();
+        runLoggingErrors(drainedQueues::save);
     }
 
     private void verify() {
@@ -399,7 +420,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     }
 
     private void queryBacklogs() {
-        if (lifecycle.unmetCondition().isEmpty()) {
+        if (!lifecycle.isWaiting()) {
             backlogs.clear();
             return;
         }
@@ -420,26 +441,61 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     }
 
     /**
-     * Returns what must still be copied before the next node may be replaced, or empty. This can
-     * end a wait, so call it only when the mappings and the other nodes are known. Does not block.
+     * Returns what must still be copied before this node is ready, or empty. This can end a wait,
+     * so call it only when the mappings and the other nodes are known. Does not block.
      */
     public Optional<String> unmetCondition() {
         // Without its cluster, as during a shutdown, this node would seem to be the only member.
-        if (lifecycle.unmetCondition().isPresent() && !peers.hasLostCluster()) {
-            lifecycle.onAllCompared(isEnabled ? backlogs.memberCopies(loop.nanoTime()) : List.of());
+        if (lifecycle.isWaiting() && !peers.hasLostCluster()) {
+            lifecycle.onAllCompared(
+                    isEnabled
+                            ? backlogs.memberCopies(loop.nanoTime(), failedMappings.isEmpty())
+                            : List.of());
         }
         return lifecycle.unmetCondition();
     }
 
-    /** Waits briefly until the followers have the latest events, before this node stops. */
-    public void flush() {
-        CompletableFuture.allOf(
-                        localQueues.values().stream()
-                                .map(queue -> queue.whenReplicated().toCompletableFuture())
-                                .toArray(CompletableFuture[]::new))
-                .exceptionally(failure -> null)
-                .completeOnTimeout(null, FLUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+    /** See {@link DataHolder#checkCopies}. Covers the open queues and all replicas. */
+    public DataHolder.CopyCheck checkCopies() {
+        var ends = new HashMap<QueueLeader, Long>();
+        return running ->
+                CompletableFuture.supplyAsync(() -> describeUncopied(ends, running), loop);
+    }
+
+    /**
+     * Events pass from a replica to the queue, and on to the dead letters. The end of a journal is
+     * therefore fixed only once the earlier ones of its mapping have their copies.
+     */
+    private List<String> describeUncopied(Map<QueueLeader, Long> ends, Set<String> running) {
+        var found = new ArrayList<String>();
+        var unsettledMappings = new HashSet<String>();
+        if (isClosed) {
+            found.add("the bridge is stopping");
+        }
+        for (QueueReplica replica : replicas.all()) {
+            if (!replica.isEmpty()
+                    && (replica.isLeaderDamaged || !follower.isFollowing(replica, running))) {
+                found.add(
+                        "the copy of %s: %d bytes, which no running node is known to have"
+                                .formatted(replica.queue, replica.bytes()));
+                unsettledMappings.add(replica.queue.mapping());
+            }
+        }
+        for (ReplicationHandle queue : new TreeMap<>(localQueues).values()) {
+            QueueLeader leader = queue.leader;
+            String mapping = leader.queueId().mapping();
+            Optional<String> missing =
+                    leader.describeUncopied(
+                            ends.computeIfAbsent(leader, QueueLeader::end), running);
+            if (unsettledMappings.contains(mapping)) {
+                ends.remove(leader);
+            }
+            if (missing.isPresent()) {
+                found.add(missing.get());
+                unsettledMappings.add(mapping);
+            }
+        }
+        return found;
     }
 
     @Override
@@ -547,9 +603,17 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     private void handle(QueuePeer peer, QueueReplicationMessage.Progress progress)
             throws IOException {
         ReplicationHandle queue = localQueues.get(progress.queue().name());
-        if (isEnabled && queue != null) {
+        if (leaderOf(progress.queue()) == null
+                && drainedQueues.covers(progress.queue().journalId(), progress.end())) {
+            peer.send(new QueueReplicationMessage.Release(progress.queue(), true, List.of()));
+        } else if (isEnabled && queue != null) {
             queue.leader.onProgress(peer, progress);
             push(queue);
+            if (progress.queue().isDeadLetters()) {
+                // Its queue may be waiting to release the copies of their events.
+                Optional.ofNullable(localQueues.get(progress.queue().mapping()))
+                        .ifPresent(QueueReplicator::push);
+            }
         } else if (queue != null && peers.isLeaving(peer.node().name())) {
             // A copy from before replication was disabled would keep that node from leaving.
             peer.send(
@@ -566,7 +630,8 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
      */
     private void applyRecords(QueuePeer peer, QueueReplicationMessage.Records records) {
         try {
-            follower.applyRecords(peer, records);
+            boolean isFirstCopy = lifecycle.is(records.queue().mapping(), CopyState.COPYING);
+            follower.applyRecords(peer, records, isFirstCopy ? Purpose.MOVE : Purpose.ADD);
         } catch (IOException e) {
             LOG.error(
                     "Failed to write the replica of {}; not following the mapping for {} s",
@@ -599,10 +664,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         }
     }
 
-    /**
-     * See {@link io.patchbay.spi.cluster.DataHolder#handOver}. Works even if replication is
-     * disabled.
-     */
+    /** See {@link DataHolder#handOver}. Works even if replication is disabled. */
     public CompletableFuture<List<String>> handOver(Set<String> remaining) {
         return CompletableFuture.supplyAsync(() -> moveQueues(remaining), loop);
     }
@@ -680,6 +742,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
                 () -> {
                     isClosed = true;
                     replicas.close();
+                    drainedQueues.save();
                 });
     }
 }

@@ -178,10 +178,14 @@ final class InboundBuffer {
         signalSource();
     }
 
-    /** If closed, waits until the buffer is empty or the deadline has passed. */
-    synchronized void awaitEmpty(long deadlineNanos) throws InterruptedException {
+    /**
+     * If closed, waits until the buffer is empty or the deadline has passed. Returns the number of
+     * records that were waited for in vain.
+     */
+    synchronized long awaitEmpty(long deadlineNanos) throws InterruptedException {
         while (isClosed && count > 0 && deadlineNanos - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
         }
+        return isClosed ? count : 0;
     }
 }

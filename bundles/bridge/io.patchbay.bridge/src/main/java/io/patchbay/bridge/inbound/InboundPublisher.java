@@ -729,7 +729,13 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
     /** If closed, waits for a bounded time until every record is accepted or left to the broker. */
     void awaitSettled() {
         try {
-            buffer.awaitEmpty(closedAtNanos + SETTLE_NANOS + 2 * POLL_NANOS);
+            long left = buffer.awaitEmpty(closedAtNanos + SETTLE_NANOS + 2 * POLL_NANOS);
+            if (left > 0) {
+                LOG.warn(
+                        "Stopping mapping {} with {} records that are not acknowledged to the broker",
+                        converter.mappingName(),
+                        left);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -23,6 +23,8 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -51,6 +53,8 @@ import java.util.function.BooleanSupplier;
  * <p>A request is counted as received together with its outcome, so it is never counted as queued.
  */
 final class RequestHandler implements RecordHandler, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
+
     /** How long calls may still complete after {@link #close}. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
@@ -393,6 +397,7 @@ final class RequestHandler implements RecordHandler, AutoCloseable {
             synchronized (this) {
                 remaining = List.copyOf(pending);
             }
+            LOG.warn("Stopping a mapping; failing {} calls still in flight", remaining.size());
             remaining.forEach(exchange -> exchange.outcome.cancel(false));
             unanswered.await(DRAIN_TIMEOUT);
         }

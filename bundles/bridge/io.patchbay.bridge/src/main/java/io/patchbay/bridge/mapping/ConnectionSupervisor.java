@@ -483,7 +483,9 @@ public final class ConnectionSupervisor implements AutoCloseable {
             notifyAll();
         }
         try {
-            thread.join(timeoutMillis);
+            if (!thread.join(Duration.ofMillis(timeoutMillis))) {
+                LOG.warn("Timed out closing link {}; its connection may still be open", name);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -261,7 +261,11 @@ final class DeadLetterForwarder implements AutoCloseable {
         mapping.deadLetters.removeListener(listener);
         task.wake();
         try {
-            task.join(STOP_TIMEOUT_MILLIS);
+            if (!task.join(STOP_TIMEOUT_MILLIS)) {
+                LOG.warn(
+                        "Timed out forwarding dead letters of mapping {}; they will be sent again",
+                        mapping.spec().name());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

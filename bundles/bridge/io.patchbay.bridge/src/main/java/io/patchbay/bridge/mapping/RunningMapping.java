@@ -487,18 +487,14 @@ public abstract class RunningMapping implements AutoCloseable {
 
     public abstract QueueDepth queueDepth();
 
-    /** Describes the events of this mapping that the replicator cannot move to another node. */
-    public Optional<String> describeUnmovable() {
-        if (ownsDeadLetters && deadLetterReplication == null && deadLetters.size() > 0) {
-            return Optional.of(deadLetters.size() + " dead letters must be replayed or purged");
-        }
-        long count = eventsInMemory();
-        return count == 0
-                ? Optional.empty()
-                : Optional.of(count + " events in memory must be delivered");
+    /** Describes the stored events of this mapping that the replicator does not know. */
+    public Optional<String> describeUnreplicated() {
+        return ownsDeadLetters && deadLetterReplication == null && deadLetters.size() > 0
+                ? Optional.of(deadLetters.size() + " dead letters must be replayed or purged")
+                : Optional.empty();
     }
 
-    protected long eventsInMemory() {
+    public long eventsInMemory() {
         return queueDepth().size();
     }
 
@@ -622,7 +618,11 @@ public abstract class RunningMapping implements AutoCloseable {
         try {
             if (!task.join(timeoutMillis)) {
                 task.interrupt();
-                task.join(timeoutMillis);
+                if (!task.join(timeoutMillis)) {
+                    LOG.warn(
+                            "Timed out stopping mapping {}; its unconfirmed records will be delivered again",
+                            spec.name());
+                }
             }
             afterStop();
             Optional.ofNullable(deadLetterReplication)

@@ -162,25 +162,15 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
     }
 
     @Override
-    public boolean hasRoomFor(List<QueuedEvent> events) {
-        Outbox queue = outbox;
-        long bytes = events.stream().mapToLong(QueuedEvent::memoryBytes).sum();
-        // An empty queue accepts one event of any size.
-        return queue != null
-                && (queue.bytes() + bytes <= spec().queue().bytesMax()
-                        || (queue.size() == 0 && events.size() == 1));
-    }
-
-    @Override
-    public Optional<String> describeUnmovable() {
+    public Optional<String> describeUnreplicated() {
         return outbox == null
                 ? Optional.of(
                         "its queue is not open; if this lasts, remove the cause that 'patchbay cluster problems' shows")
-                : super.describeUnmovable();
+                : super.describeUnreplicated();
     }
 
     @Override
-    protected long eventsInMemory() {
+    public long eventsInMemory() {
         return subscription.writer().unwrittenEvents()
                 + (outbox instanceof MemoryOutbox queue ? queue.size() : 0);
     }
@@ -445,6 +435,9 @@ public final class OutboundMapping extends RunningMapping implements FailoverTar
                 // Beyond the limit, because a full queue drains only once there is room for dead
                 // letters.
                 worker.takeOver(queue, events).toCompletableFuture().join();
+                // Removing the dead letters releases their copy.
+                Optional.ofNullable(activeReplication)
+                        .ifPresent(it -> it.whenReplicated().toCompletableFuture().join());
             } else {
                 enqueue(events).join();
             }

@@ -28,6 +28,8 @@ import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -46,6 +48,8 @@ import java.util.concurrent.locks.LockSupport;
  * task, except for {@link #stall}.
  */
 final class OutboxDispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxDispatcher.class);
+
     private static final long MAX_BUFFERED_BYTES = MemoryPolicy.BRIDGE_OUTBOUND.bytes();
 
     /** Limits one batch, so that the flush, dead letters and a stop are handled promptly. */
@@ -376,6 +380,11 @@ final class OutboxDispatcher {
         }
         drainingThread = null;
         processCompletions();
+        if (window.inFlight() > 0) {
+            LOG.warn(
+                    "Stopping a mapping without the results of {} records; an at-least-once mapping sends them again",
+                    window.inFlight());
+        }
     }
 
     /** Sends the events that are due, and reads further ones. Returns whether there were any. */

@@ -10,6 +10,7 @@ import io.patchbay.bridge.support.BridgeMemory;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 import io.patchbay.support.log.RateLimitedLog;
 
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,8 @@ final class OutboxWorker implements AutoCloseable {
             return CompletableFuture.failedStage(new IOException("the queue is not open"));
         }
         Disk.Lease space =
-                outbox.tryReserve(events.stream().mapToLong(QueuedEvent::memoryBytes).sum());
+                outbox.tryReserve(
+                        events.stream().mapToLong(QueuedEvent::memoryBytes).sum(), Purpose.MOVE);
         if (space == null) {
             return CompletableFuture.failedStage(new IOException(outbox.refuse(events.size())));
         }
@@ -354,10 +356,10 @@ final class OutboxWorker implements AutoCloseable {
      * that fills the disk would then empty the queue.
      */
     private Disk.@Nullable Lease reserveSpace(Batch batch) throws IOException {
-        Disk.Lease space = outbox.tryReserve(batch.bytes);
+        Disk.Lease space = outbox.tryReserve(batch.bytes, Purpose.ADD);
         if (space == null) {
             freeSpace();
-            space = outbox.tryReserve(batch.bytes);
+            space = outbox.tryReserve(batch.bytes, Purpose.ADD);
         }
         return space;
     }

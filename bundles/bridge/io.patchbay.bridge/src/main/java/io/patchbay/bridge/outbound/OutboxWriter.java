@@ -137,7 +137,7 @@ public final class OutboxWriter implements EventTaps.TapHandler {
             return;
         }
         long bytes = new QueuedEvent(topic, 0, 0, details, payload).memoryBytes();
-        Disk.Lease space = outbox.tryReserve(pendingBatch.bytes + bytes);
+        Disk.Lease space = outbox.tryReserve(pendingBatch.bytes + bytes, Disk.Purpose.ADD);
         if (space == null) {
             needsSpace = true;
             wakeWorker();

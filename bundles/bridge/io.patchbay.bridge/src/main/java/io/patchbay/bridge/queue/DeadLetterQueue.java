@@ -7,6 +7,7 @@ import io.patchbay.journal.JournalReader;
 import io.patchbay.journal.JournalRecord;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 import io.patchbay.support.disk.Range;
 import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.MemoryPolicy;
@@ -228,7 +229,8 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
             throws IOException {
         reopenIfFailed();
         long batchBytes = batch.stream().mapToLong(DeadLetterQueue::maxBytesOf).sum();
-        Disk.Lease space = journal.reserve(batch.size(), batchBytes, isDraining);
+        Disk.Lease space =
+                journal.reserve(batch.size(), batchBytes, isDraining ? Purpose.DRAIN : Purpose.ADD);
         try (space) {
             write(batch);
         }
@@ -249,16 +251,8 @@ public final class DeadLetterQueue implements ReplicatedQueue, AutoCloseable {
         files.onTakenOver(Math.max(0, index.bytes() - bytes));
     }
 
-    /** Like {@link #takeOver}, but throws if the records of the other queue exceed the limit. */
-    public synchronized void takeOverIfRoom(List<JournalRecord> records) throws IOException {
-        if (index.bytes()
-                        + records.stream()
-                                .mapToLong(record -> record.end() - record.position())
-                                .sum()
-                > limitBytes) {
-            throw new IOException(
-                    "the dead-letter queue is full; replay or purge its entries, or raise dead_letters.bytes_max");
-        }
+    /** Like {@link #takeOver}, for records that {@link #retainExisting} has returned. */
+    public void takeOverRecords(List<JournalRecord> records) throws IOException {
         takeOver(
                 records.stream()
                         .map(record -> decode(record.position(), ByteBuffer.wrap(record.bytes())))

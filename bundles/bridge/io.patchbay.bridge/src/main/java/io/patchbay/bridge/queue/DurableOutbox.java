@@ -8,6 +8,7 @@ import io.patchbay.journal.JournalRecord;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 import io.patchbay.support.disk.Range;
 import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.format.ByteSink;
@@ -195,8 +196,10 @@ public final class DurableOutbox implements Outbox, ReplicatedQueue {
      * because queue copies and dead letters drain through it. Does not block.
      */
     @Override
-    public Disk.@Nullable Lease tryReserve(long bytes) {
-        return journal.disk().tryReserve(journal.owner(), bytes, bytes() < DRAINING_BYTES);
+    public Disk.@Nullable Lease tryReserve(long bytes, Purpose purpose) {
+        return journal.disk()
+                .tryReserve(
+                        journal.owner(), bytes, bytes() < DRAINING_BYTES ? Purpose.DRAIN : purpose);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +117,7 @@ public interface Outbox extends AutoCloseable {
     default void setLimit(long bytes) {}
 
     /** Reserves the disk space that events need, or returns {@code null}. Does not block. */
-    default Disk.@Nullable Lease tryReserve(long bytes) {
+    default Disk.@Nullable Lease tryReserve(long bytes, Purpose purpose) {
         return () -> {};
     }
 

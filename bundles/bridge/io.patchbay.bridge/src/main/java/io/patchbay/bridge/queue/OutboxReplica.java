@@ -5,6 +5,7 @@ import io.patchbay.journal.JournalReader;
 import io.patchbay.journal.JournalRecord;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.Disk;
+import io.patchbay.support.disk.Disk.Purpose;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,12 +57,13 @@ public final class OutboxReplica implements ReplicatedQueue, AutoCloseable {
     }
 
     /** Reserves disk space for records until they are committed, or throws if there is none. */
-    public Disk.Lease reserve(List<JournalRecord> records) throws IOException {
-        if (journal.isReclaimable() && !journal.hasRoom()) {
+    public Disk.Lease reserve(List<JournalRecord> records, Purpose purpose) throws IOException {
+        if (journal.isReclaimable() && !journal.hasRoom(purpose)) {
             journal.clear();
         }
         long bytes = records.stream().mapToLong(record -> record.bytes().length).sum();
-        return journal.reserve(records.size(), bytes, acknowledgedPosition() >= end());
+        return journal.reserve(
+                records.size(), bytes, acknowledgedPosition() >= end() ? Purpose.DRAIN : purpose);
     }
 
     /** Buffers a record for the next {@link #commit}. Ignores duplicates. */

@@ -582,8 +582,8 @@ class QueueDurabilityTest {
         var other = new DataOwner(DataOwner.Kind.QUEUE, "other", "filler");
         try (Disk disk = Disk.open(directory)) {
             // The credit allows a reservation beyond the size of any disk.
-            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), true);
-            Disk.Lease full = disk.tryReserve(other, 1L << 55, true);
+            Disk.Lease credit = disk.tryReserve(other, -(1L << 56), Disk.Purpose.DRAIN);
+            Disk.Lease full = disk.tryReserve(other, 1L << 55, Disk.Purpose.DRAIN);
             credit.close();
             try (full) {
                 List<DeadLetter> batch = List.of(DeadLetter.of("refused", new byte[1]));

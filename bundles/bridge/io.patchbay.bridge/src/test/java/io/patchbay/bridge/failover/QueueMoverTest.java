@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 class QueueMoverTest {
     private SimulatedCluster cluster;
@@ -69,15 +70,43 @@ class QueueMoverTest {
         var second = cluster.start("n2");
         first.publish(1);
         second.setFull(true);
-        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[600_000])), false);
-        second.deadLetters.add(List.of(DeadLetter.of("b", new byte[600_000])), false);
 
-        assertThat(leave(first, "n2")).hasSize(2).allMatch(reason -> reason.contains("full"));
-        assertThat(second.deadLetters.dropped()).isZero();
+        assertThat(leave(first, "n2"))
+                .singleElement()
+                .asString()
+                .contains("n2 cannot take them: full");
 
         var third = cluster.start("n3");
         assertThat(leave(first, "n2", "n3")).isEmpty();
-        assertThat(third.deadLetters.size()).isOne();
+        assertThat(third.outbox.size()).isOne();
+    }
+
+    @Test
+    void movedDeadLettersDoNotCountTowardLimit() throws IOException {
+        var first = cluster.start("n1");
+        var second = cluster.start("n2");
+        first.deadLetters.add(List.of(DeadLetter.of("a", new byte[600_000])), false);
+        second.deadLetters.add(List.of(DeadLetter.of("b", new byte[600_000])), false);
+
+        assertThat(leave(first, "n2")).isEmpty();
+        assertThat(second.deadLetters.size()).isEqualTo(2);
+    }
+
+    @Test
+    void movesQueueThatDrainsSlowly() throws IOException {
+        var first = cluster.start("n1");
+        var second = cluster.start("n2");
+        first.publish(LongStream.range(0, 50).toArray());
+        cluster.leaving.add("n1");
+        for (int i = 0; i < 32; i++) {
+            assertThat(second.outbox.size() == 0).isEqualTo(i <= 30);
+            first.send(1);
+            var answer = first.replicator().handOver(Set.of("n2"));
+            cluster.advanceSeconds(1);
+            assertThat(answer).isCompleted();
+        }
+
+        assertThat(first.outbox.size()).isZero();
     }
 
     @Test

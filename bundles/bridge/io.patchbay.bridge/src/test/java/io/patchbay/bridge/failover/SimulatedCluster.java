@@ -1,12 +1,14 @@
 package io.patchbay.bridge.failover;
 
 import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.spi.cluster.Cluster;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
@@ -69,6 +71,7 @@ final class SimulatedCluster {
     final Set<String> leaving = new HashSet<>();
     final Set<String> removed = new HashSet<>();
     Duration failoverTimeout = FAILOVER_TIMEOUT;
+    long deadLetterLimit = 1 << 20;
 
     /** The IDs of the events received by the broker. */
     final List<String> ids = new ArrayList<>();
@@ -114,7 +117,8 @@ final class SimulatedCluster {
             catalog.sync(store);
             outbox = new DurableOutbox(queue, OWNER, NO_FORMATS);
             deadLetters =
-                    new DeadLetterQueue(nodeDirectory.resolve("dead-letters"), OWNER, 1 << 20);
+                    new DeadLetterQueue(
+                            nodeDirectory.resolve("dead-letters"), OWNER, deadLetterLimit);
         }
 
         void loadMappings() {
@@ -178,6 +182,38 @@ final class SimulatedCluster {
                 outbox.acknowledge(next);
             }
             outbox.checkpoint();
+        }
+
+        /** Polls a check of this node, and runs only this node until it has answered. */
+        List<String> uncopied(DataHolder.CopyCheck check) {
+            var running = new HashSet<String>();
+            reachableNodes().forEach(node -> running.add(node.name()));
+            CompletableFuture<List<String>> answer = check.poll(running).toCompletableFuture();
+            while (!answer.isDone()) {
+                loop.step();
+            }
+            return answer.resultNow();
+        }
+
+        /** Turns the next event, if any, into a dead letter whose cause is its number. */
+        void failNext() throws IOException {
+            Outbox.Entry next = replication.isAwaitingFollower() ? null : outbox.next();
+            if (next != null) {
+                String cause = Long.toString(next.event().publication());
+                deadLetters.add(List.of(DeadLetter.of(cause, new byte[300_000])), false);
+                outbox.acknowledge(next);
+                outbox.checkpoint();
+            }
+        }
+
+        /** Runs the next task of this node only. */
+        void step() {
+            loop.step();
+        }
+
+        /** Sends what has changed, as a timer would. */
+        void tick() {
+            replicator.tick();
         }
 
         QueueReplicator.ReplicationHandle replication() {

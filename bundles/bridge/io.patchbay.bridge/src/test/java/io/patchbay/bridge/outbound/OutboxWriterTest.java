@@ -262,7 +262,7 @@ class OutboxWriterTest {
         long mostOfDisk = (directory.toFile().getUsableSpace() - (1L << 30)) / 10 * 9;
         try (OutboxWorker worker =
                 writer.start(outbox, large, OutboxWriterTest::noReplication, () -> {})) {
-            Disk.Lease full = outbox.tryReserve(mostOfDisk);
+            Disk.Lease full = outbox.tryReserve(mostOfDisk, Disk.Purpose.ADD);
             try (full) {
                 writer.onPublish(1, Dict.EMPTY, Payload.of("x".repeat(100_000)))
                         .toCompletableFuture()

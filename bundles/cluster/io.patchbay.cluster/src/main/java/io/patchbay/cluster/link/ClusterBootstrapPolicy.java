@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -92,7 +93,23 @@ final class ClusterBootstrapPolicy {
                 .or(() -> describe("peers are still waiting for other nodes: ", waiting));
     }
 
-    private Optional<String> localBlocker(HandshakeRequest self, Collection<NodeLink> links) {
+    /**
+     * Returns whether this node must refuse to learn its cluster from a node that has dialed it. A
+     * forgotten node that has not learned of its removal would supply outdated records.
+     */
+    boolean mustAwaitSeed(
+            HandshakeRequest self, Collection<NodeLink> links, HandshakeRequest peer) {
+        return claim().state() == State.EMPTY
+                && !isForced
+                && !peer.claim().id().isEmpty()
+                && !seeds.includes(peer.node().name(), peer.address())
+                && !addressesOf(self, links).containsKey(peer.node().name())
+                && !seeds.unreached(addressesOf(self, links)).isEmpty();
+    }
+
+    /** Returns the addresses of this node and the linked ones, by name. */
+    private static Map<String, String> addressesOf(
+            HandshakeRequest self, Collection<NodeLink> links) {
         var linked = new HashMap<String, String>();
         linked.put(self.node().name(), self.address());
         for (NodeLink link : links) {
@@ -100,6 +117,11 @@ final class ClusterBootstrapPolicy {
                 linked.put(link.name(), link.address());
             }
         }
+        return linked;
+    }
+
+    private Optional<String> localBlocker(HandshakeRequest self, Collection<NodeLink> links) {
+        Map<String, String> linked = addressesOf(self, links);
         var missing = new ArrayList<>(seeds.unreached(linked));
         missing.addAll(names(links, link -> link.node() == null));
         if (missing.isEmpty() && seeds.hasSeeds() && linked.size() < minimumNodes) {

@@ -477,7 +477,10 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
             reachability.stop(self.node());
         }
         knownNodes.write();
-        await(ProtocolChannels.closeGracefully(links.values(), protocol -> true));
+        if (!await(ProtocolChannels.closeGracefully(links.values(), protocol -> true))) {
+            LOG.warn(
+                    "Cluster: closing links before all nodes have received the last messages; their subscribers get a gap event");
+        }
         swim.close();
         // A node disconnects when it learns of the departure.
         var disconnects = links.values().stream().map(link -> link.paths.disconnected());
@@ -490,14 +493,17 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
         }
     }
 
-    private static void await(CompletableFuture<?> future) {
+    /** Returns whether the future has completed in time. */
+    private static boolean await(CompletableFuture<?> future) {
         try {
             future.get(LEAVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("Cluster: not all nodes have reacted to the departure", e);
         }
+        return false;
     }
 
     @Override
@@ -511,6 +517,9 @@ public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     @Override
     public synchronized Supplier<ConnectionHandler> accept(
             HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
+        if (bootstrap.mustAwaitSeed(self, expected(), request)) {
+            throw Reason.NOT_NOW.exception(self.node() + " is empty, and waits for its seeds");
+        }
         NodeLink link = admit(request);
         return request.protocol().equals(HandshakeRequest.CONTROL)
                 ? () -> onConnected(link, request.node(), connection)

@@ -97,7 +97,7 @@ public final class ReplicationComponent
             // component in a cycle, after which Declarative Services may never bind the cluster.
             register(ClusterProtocol.class, this);
             register(ClusterIdentity.class, started);
-            register(DataHolder.class, DataHolder.of(DataHolder.Kind.RECORDS, started::handOver));
+            register(DataHolder.class, started);
         }
         return started;
     }

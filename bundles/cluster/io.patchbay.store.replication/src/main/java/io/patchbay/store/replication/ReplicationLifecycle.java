@@ -5,10 +5,12 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterIdentity;
 import io.patchbay.spi.cluster.ClusterIdentity.Resignation;
+import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Gossip;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.spi.store.Store;
+import io.patchbay.store.replication.replica.CausalContext;
 import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.store.replication.replica.RecordReceipts;
 import io.patchbay.store.replication.replica.Replica;
@@ -24,12 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -38,7 +42,7 @@ import java.util.function.Consumer;
  * node must first catch up, so that it does not accept revoked credentials. A node with a damaged
  * store must copy the records of a peer, however long that takes. Thread-safe and non-blocking.
  */
-final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
+final class ReplicationLifecycle implements ClusterIdentity, DataHolder, AutoCloseable {
     /**
      * The services that cluster initialization needs. Never called with this object's monitor held.
      */
@@ -200,7 +204,8 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
     @Override
     public synchronized Verdict negotiate(Claim peer) {
-        if (isResetting) {
+        // A link would make starting nodes wait for the records of an expelled one.
+        if (isResetting || (state.isExpelled() && !isOpen)) {
             return Verdict.RETRY;
         }
         Verdict verdict = identity.negotiate(peer);
@@ -433,8 +438,35 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                 : running.query(Replica::pollResignation);
     }
 
-    /** See {@link io.patchbay.spi.cluster.DataHolder#handOver}. */
-    CompletionStage<List<String>> handOver(Set<String> remaining) {
+    @Override
+    public DataHolder.Kind kind() {
+        return DataHolder.Kind.RECORDS;
+    }
+
+    @Override
+    public CopyCheck checkCopies() {
+        var covered = new AtomicReference<CausalContext>();
+        return running ->
+                replicator()
+                        .map(it -> it.query(replica -> describeUncopied(replica, covered, running)))
+                        .orElse(
+                                CompletableFuture.completedStage(
+                                        List.of("the records have not been replicated")));
+    }
+
+    private static List<String> describeUncopied(
+            Replica replica, AtomicReference<CausalContext> covered, Set<String> running) {
+        if (!replica.isBootstrapped() || replica.isImporting()) {
+            return List.of("the records are being loaded");
+        }
+        covered.compareAndSet(null, replica.protocol().seenChanges());
+        long count =
+                replica.protocol().countUnconfirmed(Objects.requireNonNull(covered.get()), running);
+        return count == 0 ? List.of() : List.of("the records: " + count + " changes");
+    }
+
+    @Override
+    public CompletionStage<List<String>> handOver(Set<String> remaining) {
         return replicator()
                 .orElseThrow()
                 .query(

@@ -9,7 +9,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.spi.cluster.ClusterIdentity.Claim;
 import io.patchbay.spi.cluster.ClusterIdentity.Members;
+import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.LocalStore;
 import io.patchbay.store.replication.InProcessCluster.Member;
@@ -387,8 +389,8 @@ class ReplicationLifecycleTest {
         await().atMost(InProcessCluster.TIMEOUT).until(b::isShutdownRequested);
         nodes.partitionAll();
         b.replication().close();
+        // It reaches no node that could tell it again.
         Member restarted = nodes.start("b", b.localStore());
-        nodes.connectAll();
 
         await().atMost(InProcessCluster.TIMEOUT)
                 .until(
@@ -398,6 +400,7 @@ class ReplicationLifecycleTest {
                                         .unmetCondition()
                                         .orElse("")
                                         .contains("was expelled"));
+        assertThat(restarted.replication().negotiate(Claim.EMPTY)).isEqualTo(Verdict.RETRY);
         assertThat(restarted.hasStore()).isFalse();
     }
 

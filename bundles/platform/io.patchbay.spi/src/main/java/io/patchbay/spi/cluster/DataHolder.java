@@ -5,12 +5,13 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * An OSGi service that moves what exists only on this node to other nodes, when this node is
- * decommissioned. Thread-safe.
+ * An OSGi service that tells what exists only on this node, and moves it to other nodes when this
+ * node is decommissioned. Thread-safe.
  */
 @ConsumerType
 public interface DataHolder {
@@ -47,6 +48,31 @@ public interface DataHolder {
      *     keeps the node from leaving
      */
     CompletionStage<List<String>> handOver(Set<String> remaining);
+
+    /**
+     * Begins to find out whether this node's disk may be lost. By default, the holder stores
+     * nothing on it.
+     */
+    default CopyCheck checkCopies() {
+        return running -> CompletableFuture.completedStage(List.of());
+    }
+
+    /**
+     * A question about the data that had been acknowledged before the first {@link #poll}. Later
+     * data is not waited for, so that the answer can become positive under load.
+     */
+    @ConsumerType
+    @FunctionalInterface
+    interface CopyCheck {
+        /**
+         * Describes the data that has no confirmed copy on another node, including data of which
+         * that is unknown. May block briefly. Calls do not overlap, unless one has timed out.
+         *
+         * @param running the names of the other reachable nodes; only their copies count
+         * @return descriptions for operators, with amounts; a failed stage counts as unknown
+         */
+        CompletionStage<List<String>> poll(Set<String> running);
+    }
 
     /** Creates a holder from its {@link #handOver} function. */
     static DataHolder of(Kind kind, Function<Set<String>, CompletionStage<List<String>>> handOver) {

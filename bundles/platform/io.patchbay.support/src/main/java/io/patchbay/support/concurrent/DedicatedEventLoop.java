@@ -77,7 +77,12 @@ public final class DedicatedEventLoop implements EventLoopExecutor {
     public void stopAndAwait() {
         stop();
         try {
-            executor.awaitTermination(5, TimeUnit.SECONDS);
+            if (!executor.awaitTermination(5, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "Timed out stopping thread {} with {} tasks left",
+                        thread,
+                        executor.getQueue().size());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

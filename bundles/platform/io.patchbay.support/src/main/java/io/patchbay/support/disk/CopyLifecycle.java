@@ -36,6 +36,10 @@ import java.util.stream.Collectors;
  *   <li>That the <em>first copy is complete</em> is on the node's disk.
  * </ul>
  *
+ * <p>Copies decide readiness only until the node has been ready once. From then on, their readers
+ * wait by themselves. Whether the disk may be lost is another question, which {@link
+ * io.patchbay.spi.cluster.DataHolder#checkCopies} answers.
+ *
  * <p>The {@link DataCatalog} stores the facts and reports the owners. The replication protocol of
  * the component reports what the other members have. This class performs no I/O and has no timers.
  * Thread-safe and non-blocking.
@@ -49,7 +53,7 @@ public final class CopyLifecycle implements AutoCloseable {
     private final ProblemReporter problems = new ProblemReporter();
     private final Map<String, Copy> copies = new HashMap<>();
 
-    /** What each copy waits for that keeps the node from being ready. */
+    /** What each copy waits for. */
     private final Map<String, String> waits = new LinkedHashMap<>();
 
     private final Set<String> inherited = new HashSet<>();
@@ -71,6 +75,10 @@ public final class CopyLifecycle implements AutoCloseable {
     private static final class Copy {
         CopyState state = DETACHED;
         boolean isFirstCopyComplete;
+
+        /** Only an operator can end such a wait, and the other realms need the node meanwhile. */
+        boolean lacksRoom;
+
         String owner = "";
     }
 
@@ -156,10 +164,12 @@ public final class CopyLifecycle implements AutoCloseable {
             return false;
         }
         clusterId = cluster;
+        phase = phase == Phase.RUNNING ? Phase.STARTING : phase;
         hasUnsavedFacts = true;
         inherited.clear();
         inherited.addAll(created);
         copies.forEach((id, copy) -> setFirstCopyComplete(id, copy, !inherited.remove(id)));
+        endStartIfReady();
         return true;
     }
 
@@ -226,19 +236,17 @@ public final class CopyLifecycle implements AutoCloseable {
     public synchronized boolean onCompared(
             String id, List<MemberCopy> members, long unverifiedBytes) {
         Copy copy = copies.get(id);
-        if (copy == null || copy.state == DETACHED) {
-            return false;
-        }
-        if (copy.state == COMPLETE && find(members, Status.AHEAD).isEmpty()) {
+        if (copy == null || !copy.state.isWaiting()) {
             return false;
         }
         Optional<String> wait =
                 describeCatchUp(members, unverifiedBytes)
                         .or(() -> copy.state == COPYING ? describeCopy(members) : Optional.empty());
         if (wait.isPresent()) {
-            copy.state = copy.state == COPYING ? COPYING : CATCHING_UP;
+            copy.lacksRoom = wait.equals(describeLackOfRoom(members));
             waits.put(id, wait.get());
             reportWait();
+            endStartIfReady();
             return false;
         }
         boolean isFirst = !copy.isFirstCopyComplete;
@@ -273,8 +281,12 @@ public final class CopyLifecycle implements AutoCloseable {
         List<MemberCopy> stalled = find(members, Status.STALLED);
         if (!stalled.isEmpty()) {
             return Optional.of(
-                    "not being copied from %s%s; add disk space, or remove the cause that 'patchbay cluster problems' shows"
+                    "not being copied from %s%s; remove the cause that 'patchbay cluster problems' shows for %1$s"
                             .formatted(namesOf(stalled), remaining(stalled)));
+        }
+        Optional<String> lackOfRoom = describeLackOfRoom(members);
+        if (lackOfRoom.isPresent()) {
+            return lackOfRoom;
         }
         if (!find(members, Status.COMPLETE).isEmpty()) {
             return Optional.empty();
@@ -295,6 +307,15 @@ public final class CopyLifecycle implements AutoCloseable {
                                 namesOf(unreachable),
                                 unreachable.getFirst().node(),
                                 describeLoss(unreachable)));
+    }
+
+    private static Optional<String> describeLackOfRoom(List<MemberCopy> members) {
+        List<MemberCopy> sources = find(members, Status.NO_ROOM);
+        return sources.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "not being copied from %s%s; add disk space on this node, or repair its disk"
+                                .formatted(namesOf(sources), remaining(sources)));
     }
 
     /** Lists each member by itself, because they can have the same events or different ones. */
@@ -362,6 +383,7 @@ public final class CopyLifecycle implements AutoCloseable {
 
     private void enter(String id, Copy copy, CopyState state) {
         copy.state = state;
+        copy.lacksRoom = false;
         if (state.isWaiting()) {
             waits.put(id, COMPARING);
         } else if (waits.remove(id) != null) {
@@ -371,7 +393,7 @@ public final class CopyLifecycle implements AutoCloseable {
     }
 
     private void endStartIfReady() {
-        if (phase == Phase.STARTING && waits.isEmpty()) {
+        if (phase == Phase.STARTING && unmetCondition().isEmpty()) {
             phase = Phase.RUNNING;
         }
     }
@@ -386,7 +408,8 @@ public final class CopyLifecycle implements AutoCloseable {
                             .limit(MAX_NAMED_OWNERS)
                             .map(id -> copyOf(id).owner.isEmpty() ? id : copyOf(id).owner)
                             .toList();
-            String message = describeFirstWait(title + " of " + owners.getFirst());
+            String message =
+                    title + " of " + owners.getFirst() + " is " + waits.values().iterator().next();
             if (owners.size() > 1) {
                 int unnamed = waits.size() - owners.size();
                 message +=
@@ -403,11 +426,15 @@ public final class CopyLifecycle implements AutoCloseable {
      * be queried without a login.
      */
     public synchronized Optional<String> unmetCondition() {
-        return waits.isEmpty() ? Optional.empty() : Optional.of(describeFirstWait(title));
+        return waits.entrySet().stream()
+                .filter(wait -> phase != Phase.RUNNING && !copyOf(wait.getKey()).lacksRoom)
+                .findFirst()
+                .map(wait -> title + " is " + wait.getValue());
     }
 
-    private String describeFirstWait(String subject) {
-        return subject + " is " + waits.values().iterator().next();
+    /** Returns whether any copy waits for other members, even if the node is ready. */
+    public synchronized boolean isWaiting() {
+        return !waits.isEmpty();
     }
 
     synchronized boolean isFirstCopyComplete(String id) {

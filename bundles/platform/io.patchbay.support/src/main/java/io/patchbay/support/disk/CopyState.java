@@ -7,7 +7,7 @@ public enum CopyState {
     /** The data is older than this node's disk, and the first copy is not complete. */
     COPYING,
 
-    /** The first copy is complete, but a reachable member may have much that is newer. */
+    /** The first copy is complete, but the node is starting and may have missed events. */
     CATCHING_UP,
 
     /** The copy follows those of the reachable members. */
@@ -16,7 +16,7 @@ public enum CopyState {
     /** The rule or mapping that owns the data is missing. The files are kept, but not used. */
     DETACHED;
 
-    /** Returns whether a copy in this state keeps the node from being ready. */
+    /** Returns whether a copy in this state keeps a starting node from being ready. */
     public boolean isWaiting() {
         return this == COPYING || this == CATCHING_UP;
     }

@@ -23,6 +23,21 @@ public final class Disk implements AutoCloseable {
     private final DiskMonitor monitor;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
+    /** Why records are written, which decides how much of the disk they may use. */
+    public enum Purpose {
+        /** New records must fit into the share of their realm. */
+        ADD,
+
+        /**
+         * Records that the cluster has already accepted may exceed the share, but leave some room
+         * for the other realms.
+         */
+        MOVE,
+
+        /** A small write that is needed to drain stored records may use all but the reserve. */
+        DRAIN
+    }
+
     /** Reserved space or a running operation. It must be closed exactly once. */
     public interface Lease extends AutoCloseable {
         @Override
@@ -66,12 +81,10 @@ public final class Disk implements AutoCloseable {
     /**
      * Reserves space for records until they are committed to a journal.
      *
-     * @param isDraining whether the write is needed to drain stored records. It may then exceed the
-     *     realm's share, but not use the reserve
      * @return {@code null} if there is no room or the disk is stalled
      */
-    public @Nullable Lease tryReserve(DataOwner owner, long bytes, boolean isDraining) {
-        return !isStalled() && budget().tryReserve(owner, bytes, isDraining)
+    public @Nullable Lease tryReserve(DataOwner owner, long bytes, Purpose purpose) {
+        return !isStalled() && budget().tryReserve(owner, bytes, purpose)
                 ? () -> budget().release(owner, bytes)
                 : null;
     }

@@ -1,5 +1,6 @@
 package io.patchbay.support.disk;
 
+import io.patchbay.support.disk.Disk.Purpose;
 import io.patchbay.support.health.ProblemKind;
 
 import java.util.HashMap;
@@ -144,14 +145,14 @@ public final class DiskBudget {
     }
 
     /** Returns whether {@link Disk#tryReserve} would find room, without reserving it. */
-    public synchronized boolean hasRoom(DataOwner owner, long bytes, boolean isDraining) {
+    public synchronized boolean hasRoom(DataOwner owner, long bytes, Purpose purpose) {
         Realm realm = realm(owner);
+        // A limit can be raised step by step, so an owner at its limit must leave room too.
+        boolean mayExceedShare = purpose == Purpose.MOVE || account(owner).isAtLimit();
         boolean hasRoom =
                 realm.usedBytes + realm.reservedBytes + bytes <= shareOf(realm)
-                        || (isDraining && bytes <= spareBytes())
-                        // A limit can be raised step by step, so this leaves room for the others
-                        // too.
-                        || (account(owner).isAtLimit() && bytes <= spareBytes() - poolBytes() / 16);
+                        || (purpose == Purpose.DRAIN && bytes <= spareBytes())
+                        || (mayExceedShare && bytes <= spareBytes() - poolBytes() / 16);
         if (!hasRoom) {
             realm.fullReviews = FULL_REVIEWS;
             realm.missingBytes = Math.min(bytes, MIB);
@@ -159,8 +160,8 @@ public final class DiskBudget {
         return hasRoom;
     }
 
-    synchronized boolean tryReserve(DataOwner owner, long bytes, boolean isDraining) {
-        boolean hasRoom = hasRoom(owner, bytes, isDraining);
+    synchronized boolean tryReserve(DataOwner owner, long bytes, Purpose purpose) {
+        boolean hasRoom = hasRoom(owner, bytes, purpose);
         if (hasRoom) {
             realm(owner).reservedBytes += bytes;
             reservedBytes += bytes;

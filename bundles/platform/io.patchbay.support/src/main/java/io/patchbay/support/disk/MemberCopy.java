@@ -19,11 +19,14 @@ public record MemberCopy(String node, Status status, long remainingBytes) {
         /** Its answer is awaited. */
         PENDING,
 
-        /** It is ahead by more than the usual lag, and the rest is being copied. */
+        /** It is ahead, and the rest is being copied. */
         AHEAD,
 
-        /** It is ahead, but the rest cannot be copied, for example because a disk is full. */
+        /** It is ahead, but does not supply the rest. */
         STALLED,
+
+        /** It is ahead, but this node's disk cannot take the rest. */
+        NO_ROOM,
 
         /** This node has all that the member has, but the member has no complete copy. */
         INCOMPLETE,

@@ -45,10 +45,17 @@ public enum ProblemKind {
             Severity.WARNING,
             "give the rule the limits of the log, or confirm the lower ones with 'patchbay realm update REALM --force', which deletes events"),
 
-    /** The node is not ready, because it lacks data. Subject: history, bridge or store. */
+    /** The node has yet to copy data from others. Subject: history, bridge or store. */
     DATA_INCOMPLETE(
             Severity.WARNING,
             "wait while the data is being copied or compared, and otherwise do as the message says"),
+
+    /**
+     * Acknowledged data has had no copy on another running node for a minute. Subject: this node.
+     */
+    DATA_UNREPLICATED(
+            Severity.WARNING,
+            "keep the disk of this node until 'patchbay cluster safe' succeeds; start the other nodes, and remove the causes that 'patchbay cluster problems' shows for them"),
 
     /** Acknowledged data is corrupt or missing on this node. Subject: its kind and owner. */
     DATA_DAMAGED(Severity.ERROR, "check the disk, and start the nodes that have another copy"),

@@ -24,7 +24,7 @@ class DiskBudgetTest {
     }
 
     private boolean write(DataOwner owner, long bytes) {
-        boolean hasRoom = budget.hasRoom(owner, bytes, false);
+        boolean hasRoom = budget.hasRoom(owner, bytes, Disk.Purpose.ADD);
         if (hasRoom) {
             budget.charge(owner, 0, bytes);
             budget.onWritten(bytes);
@@ -63,7 +63,7 @@ class DiskBudgetTest {
         budget.measure(TOTAL, () -> TOTAL);
         int admitted = 0;
         for (int i = 0; i < 1000; i++) {
-            admitted += budget.tryReserve(open("realm" + i), MIB, true) ? 1 : 0;
+            admitted += budget.tryReserve(open("realm" + i), MIB, Disk.Purpose.DRAIN) ? 1 : 0;
         }
         assertThat(admitted).isEqualTo(112);
     }
@@ -116,7 +116,7 @@ class DiskBudgetTest {
     void recoversAfterAnotherProgramHasFilledDisk() {
         DataOwner owner = open("a");
         budget.measure(TOTAL, () -> 15 * MIB);
-        assertThat(budget.tryReserve(owner, 1, true)).isFalse();
+        assertThat(budget.tryReserve(owner, 1, Disk.Purpose.DRAIN)).isFalse();
         budget.measure(TOTAL, () -> TOTAL);
         assertThat(write(owner, MIB)).isTrue();
         for (int i = 1; i < DiskBudget.FULL_REVIEWS; i++) {

@@ -68,6 +68,9 @@ public final class Broker {
             "the event was dispatched to subscribers but could not be stored in the event history"
                     + " or a bridge queue; publishing it again may cause duplicates";
 
+    private static final CompletableFuture<Void> REFUSED =
+            CompletableFuture.failedFuture(new IllegalStateException("the event was refused"));
+
     private final RouteRegistry<Subscription> subscriptions;
     private final RetainedEvents retained;
     private final RetainedPrecedence precedence;
@@ -349,36 +352,43 @@ public final class Broker {
         state.session().releaseAll(state.subscriptions(), this::remove);
     }
 
-    /** Publishes even while this node is leaving, because no other node would. */
-    public void publishTestament(RouterSession session, Publish testament) {
-        publish(session, testament, false);
+    /**
+     * Publishes even while this node is leaving, because no other node would.
+     *
+     * @return a future that completes when the history and the taps have stored the event, and
+     *     fails if this node lacks the means for that
+     */
+    public CompletableFuture<Void> publishTestament(RouterSession session, Publish testament) {
+        return publish(session, testament, false);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the publisher is told if it has asked
     public void publish(RouterSession session, Publish received) {
         publish(session, received, session.context().isHandingOver());
     }
 
-    private void publish(RouterSession session, Publish received, boolean isHandingOver) {
+    private CompletableFuture<Void> publish(
+            RouterSession session, Publish received, boolean isHandingOver) {
         boolean isSilent = !PublishOptions.isAcknowledged(received.options());
         var validator =
                 new RequestValidator(
                         session, Message.PUBLISH, received.request(), received.topic(), isSilent);
         PublishOptions options = authorizeAndParse(validator, received);
         if (options == null) {
-            return;
+            return EventHistory.COMPLETED;
         }
         // The router's own events are rare, and have no publisher that could use another node.
         if (isHandingOver && !received.topic().toString().startsWith("bondy.")) {
             validator.reject(WampError.UNAVAILABLE, "this node is leaving the cluster");
-            return;
+            return REFUSED;
         }
         if (!policy.handOffMemory().admits(received)) {
             validator.reject(WampError.UNAVAILABLE, HandOffMemory.EXHAUSTED);
-            return;
+            return REFUSED;
         }
         Publish message = validator.interceptOrReject(received);
         if (message == null) {
-            return;
+            return EventHistory.COMPLETED;
         }
         policy.counters().publications.increment();
         policy.monitor().onPublished(message.topic(), message.payload().length());
@@ -386,14 +396,16 @@ public final class Broker {
                 RequestSpans.start(
                         session, Span.Kind.PRODUCER, "publish", message.topic(), options.custom());
         if (span == null) {
-            dispatch(validator, message, options);
-        } else {
-            dispatch(validator, message, options.withCustom(span.inject(options.custom())));
-            span.end(null);
+            return dispatch(validator, message, options);
         }
+        CompletableFuture<Void> stored =
+                dispatch(validator, message, options.withCustom(span.inject(options.custom())));
+        span.end(null);
+        return stored;
     }
 
-    private void dispatch(RequestValidator validator, Publish message, PublishOptions options) {
+    private CompletableFuture<Void> dispatch(
+            RequestValidator validator, Publish message, PublishOptions options) {
         RouterSession session = validator.session();
         Dict details = details(session, message.topic(), options);
         SubscriberFilter filter =
@@ -406,11 +418,11 @@ public final class Broker {
                 && message.options().bool(PublishOptions.RETAINED_RESTORE, false)) {
             long rank = precedence.ofRestored(message.topic(), session.context().clock());
             retainOnAllNodes(validator, message, options, details, publication, rank);
-            return;
+            return EventHistory.COMPLETED;
         }
         if (options.retain() && message.options().has(RelayOptions.RETAINED_AGE)) {
             copyRetained(validator, message, options, details, publication);
-            return;
+            return EventHistory.COMPLETED;
         }
         try {
             if (options.acknowledge() && !taps.isEmpty()) {
@@ -418,7 +430,7 @@ public final class Broker {
             }
         } catch (WampException refused) {
             rejectUnpublished(validator, refused.error(), refused.text());
-            return;
+            return REFUSED;
         }
         CompletableFuture<Void> historyWrite = null;
         switch (history.append(publication, session)) {
@@ -426,7 +438,7 @@ public final class Broker {
             case EventHistory.Accepted accepted -> historyWrite = accepted.stored();
             case EventHistory.Refused refused -> {
                 rejectUnpublished(validator, refused.error(), refused.text());
-                return;
+                return REFUSED;
             }
         }
         publication.isRetained = options.retain();
@@ -448,6 +460,7 @@ public final class Broker {
         if (options.acknowledge()) {
             acknowledge(validator, new Published(message.request(), publication.id), stored);
         }
+        return stored == null ? EventHistory.COMPLETED : stored;
     }
 
     private static void rejectUnpublished(RequestValidator validator, Uri error, String reason) {

@@ -100,7 +100,7 @@ final class PeerChannel implements ResumableChannelHandler {
         this.writer = new ChannelWriter(connection, loopState, symbols);
         this.flow = new ChannelFlowControl(connection);
         this.remoteSenders = new RemoteSenders(this);
-        this.pendingQueries = new PendingNodeQueries(writer, loop(), protocol.host::isDraining);
+        this.pendingQueries = new PendingNodeQueries(writer, loop());
     }
 
     EventLoopExecutor loop() {

@@ -323,7 +323,18 @@ final class PeerRealm implements RemoteDealer {
 
     @Override
     public void query(RouterSession caller, Call request, Consumer<@Nullable Message> callback) {
-        PeerChannel channel = peerNode.channel(0);
+        query(0, caller, request, callback);
+    }
+
+    @Override
+    public void queryAfterEvents(
+            RouterSession caller, Call request, Consumer<@Nullable Message> callback) {
+        query(peerNode.channelOf(caller), caller, request, callback);
+    }
+
+    private void query(
+            int index, RouterSession caller, Call request, Consumer<@Nullable Message> callback) {
+        PeerChannel channel = peerNode.channel(index);
         if (channel == null || !peerNode.isReady()) {
             callback.accept(null);
             return;
@@ -345,7 +356,8 @@ final class PeerRealm implements RemoteDealer {
                     }
                     callback.accept(response);
                 };
-        channel.loop().execute(() -> channel.query(realm, caller.id(), request, false, onAnswered));
+        channel.loopState.execute(
+                realm.uri(), () -> channel.query(realm, caller.id(), request, false, onAnswered));
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The outstanding queries to a peer node. Confined to the channel's event loop. */
@@ -29,7 +28,7 @@ final class PendingNodeQueries {
 
     private final ChannelWriter writer;
     private final EventLoopExecutor loop;
-    private final BooleanSupplier isDraining;
+
     private final LongMap<Query> queries = new LongMap<>();
     private final Map<Realm, Window> windows = new HashMap<>();
     private long lastRequestId;
@@ -47,10 +46,9 @@ final class PendingNodeQueries {
         }
     }
 
-    PendingNodeQueries(ChannelWriter writer, EventLoopExecutor loop, BooleanSupplier isDraining) {
+    PendingNodeQueries(ChannelWriter writer, EventLoopExecutor loop) {
         this.writer = writer;
         this.loop = loop;
-        this.isDraining = isDraining;
     }
 
     /**
@@ -75,15 +73,10 @@ final class PendingNodeQueries {
                 response -> {
                     window.inFlight--;
                     callback.accept(response);
-                    advance(realm, window, limit());
+                    advance(realm, window, MAX_IN_FLIGHT_PER_REALM);
                 };
         window.waiting.add(() -> send(realm, session, query, onAnswered));
-        advance(realm, window, limit());
-    }
-
-    /** A node that stops does not wait for answers, and its testaments must be withdrawn. */
-    private int limit() {
-        return isDraining.getAsBoolean() ? Integer.MAX_VALUE : MAX_IN_FLIGHT_PER_REALM;
+        advance(realm, window, MAX_IN_FLIGHT_PER_REALM);
     }
 
     private void advance(Realm realm, Window window, int limit) {

@@ -116,8 +116,9 @@ final class SessionTestaments {
     /**
      * Publishes the testaments in order, subject to current permissions and realm features.
      *
-     * @param onComplete gets the encoded testaments that the backup must publish instead, because a
-     *     node that stops can no longer call dynamic authorizers
+     * @param onComplete runs on the session's event loop once they are stored. It gets the encoded
+     *     testaments that the backup must publish instead, because this node is stopping and can no
+     *     longer authorize or store them
      */
     void publishAll(Consumer<List<Object>> onComplete) {
         List<Publish> supported = List.of();
@@ -132,8 +133,11 @@ final class SessionTestaments {
         return Passthru.isAllowed(session, ClientRole.PUBLISHER, message.options().custom());
     }
 
+    /** A testament, and whether this node has dealt with it. */
+    private record Outcome(Publish message, CompletableFuture<Void> stored) {}
+
     private void publish(
-            Iterator<Publish> messages, List<Object> forBackup, Consumer<List<Object>> onComplete) {
+            Iterator<Publish> messages, List<Outcome> outcomes, Consumer<List<Object>> onComplete) {
         while (messages.hasNext()) {
             var published = new CompletableFuture<Boolean>();
             Publish message = messages.next();
@@ -144,25 +148,40 @@ final class SessionTestaments {
                             MatchPolicy.EXACT,
                             message.options(),
                             () -> {
-                                if (isLeftToBackup(message.topic())) {
-                                    forBackup.add(encode(message));
-                                } else {
-                                    broker.publishTestament(session, message);
-                                }
+                                outcomes.add(new Outcome(message, publish(message)));
                                 published.complete(true);
                             });
             if (!published.isDone()) {
-                published.thenRun(() -> publish(messages, forBackup, onComplete));
+                published.thenRun(() -> publish(messages, outcomes, onComplete));
                 return;
             }
         }
-        onComplete.accept(forBackup);
+        CompletableFuture<Void> stored =
+                CompletableFuture.allOf(
+                        outcomes.stream()
+                                .map(Outcome::stored)
+                                .toArray(CompletableFuture<?>[]::new));
+        session.loopState()
+                .executeAfter(stored, () -> onComplete.accept(encodeForBackup(outcomes)));
     }
 
-    private boolean isLeftToBackup(Uri topic) {
-        return backup != null
-                && session.context().isDraining()
-                && !session.authorization().allows(Action.PUBLISH, topic, MatchPolicy.EXACT);
+    private CompletableFuture<Void> publish(Publish message) {
+        return mayLeaveToBackup()
+                        && !session.authorization()
+                                .allows(Action.PUBLISH, message.topic(), MatchPolicy.EXACT)
+                ? CompletableFuture.failedFuture(new IllegalStateException("not authorized here"))
+                : broker.publishTestament(session, message);
+    }
+
+    private boolean mayLeaveToBackup() {
+        return backup != null && session.context().isDraining();
+    }
+
+    private List<Object> encodeForBackup(List<Outcome> outcomes) {
+        return outcomes.stream()
+                .filter(outcome -> mayLeaveToBackup() && outcome.stored.isCompletedExceptionally())
+                .map(outcome -> encode(outcome.message))
+                .toList();
     }
 
     /** Encodes the testaments for replication. */

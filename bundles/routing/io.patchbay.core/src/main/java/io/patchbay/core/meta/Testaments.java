@@ -175,6 +175,7 @@ final class Testaments {
 
     private SessionTestaments open(RouterSession session) {
         var testaments = new SessionTestaments(realm.broker(), session);
+        session.counters().sessionsWithTestaments.increment();
         session.addCloseListener(() -> onSessionClosed(testaments));
         return testaments;
     }
@@ -206,15 +207,12 @@ final class Testaments {
         RouterSession session = testaments.session;
         bySession.remove(session.id());
         Runnable releaseMemory = session.memory().account().retain();
-        runBeforeNewSessions(
-                session,
+        Runnable onSettled =
                 () -> {
-                    try {
-                        publishAndUpdateReplica(testaments);
-                    } finally {
-                        releaseMemory.run();
-                    }
-                });
+                    releaseMemory.run();
+                    session.counters().sessionsWithTestaments.decrement();
+                };
+        runBeforeNewSessions(session, () -> publishAndUpdateReplica(testaments, onSettled));
     }
 
     /** Runs a task in the realm's turn on the session's loop. See {@link #pauseUntilPublished}. */
@@ -248,11 +246,14 @@ final class Testaments {
         }
     }
 
-    private void publishAndUpdateReplica(SessionTestaments testaments) {
+    /** Withdraws the replica only when the events are stored, and behind them on the link. */
+    private void publishAndUpdateReplica(SessionTestaments testaments, Runnable onSettled) {
         Consumer<List<Object>> updateReplica =
                 remaining -> {
-                    if (testaments.backup != null) {
-                        sendReplica(testaments, testaments.backup, remaining, () -> {});
+                    if (testaments.backup == null) {
+                        onSettled.run();
+                    } else {
+                        sendReplica(testaments, testaments.backup, remaining, onSettled);
                     }
                 };
         if (testaments.session.areLeaveEventsSuppressed()) {
@@ -317,7 +318,7 @@ final class Testaments {
                         onComplete.run();
                     }
                 };
-        backup.query(
+        backup.queryAfterEvents(
                 session,
                 request,
                 response -> session.loop().execute(() -> onResponse.accept(response)));

@@ -57,6 +57,9 @@ public interface RemoteRealm {
      */
     void query(RouterSession caller, Call request, Consumer<@Nullable Message> callback);
 
+    /** Like {@link #query}, but reaches the peer after the caller's earlier events. */
+    void queryAfterEvents(RouterSession caller, Call request, Consumer<@Nullable Message> callback);
+
     /**
      * Like {@link #query}, for a query of this node that the peer answers only when it has news.
      * That is no sign of a slow peer, so it pauses no session. The sender must charge the query.

@@ -86,9 +86,9 @@ public final class LoopState {
         maxBacklogBytes = Math.min(MAX_BACKLOG_BYTES, bytes);
     }
 
-    /** Returns whether tasks or hand-offs of any realm wait for this event loop. Thread-safe. */
-    public boolean hasQueuedTasks() {
-        return backlog.get() > 0 || !orderedTasks.isEmpty();
+    /** Returns the number of waiting tasks and hand-offs of all realms, at least. Thread-safe. */
+    public long queuedTasks() {
+        return Math.max(orderedTasks.size(), Long.signum(backlog.get()));
     }
 
     long maxBacklogBytes() {

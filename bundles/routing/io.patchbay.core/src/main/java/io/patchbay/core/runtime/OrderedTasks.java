@@ -31,9 +31,9 @@ final class OrderedTasks {
         return !waiting.containsKey(realm) && turns.mayRunNow(realm);
     }
 
-    /** Returns whether no realm has a waiting task. Thread-safe. */
-    boolean isEmpty() {
-        return waiting.isEmpty();
+    /** Returns the number of waiting tasks. Thread-safe. */
+    long size() {
+        return waiting.values().stream().mapToLong(realm -> realm.size).sum();
     }
 
     /** Returns the total weight of a realm's waiting tasks. Thread-safe. */
@@ -72,6 +72,7 @@ final class OrderedTasks {
         private final Uri realm;
         private final Queue<Task> tasks = new ArrayDeque<>();
         private volatile long weight;
+        private volatile int size;
         private boolean isHeld;
         private boolean hasStep;
 
@@ -82,6 +83,7 @@ final class OrderedTasks {
         void add(Task task) {
             tasks.add(task);
             weight += task.weight;
+            size++;
         }
 
         /** Requests a turn for the tasks, or stops waiting if there are none. */
@@ -103,6 +105,7 @@ final class OrderedTasks {
                 while (!isHeld && !tasks.isEmpty()) {
                     Task task = tasks.remove();
                     weight -= task.weight;
+                    size--;
                     task.action.run();
                     if (turns.isTurnOver()) {
                         break;

@@ -32,6 +32,10 @@ public final class RouterCounters {
                     "patchbay_sessions_opened_total",
                     "Sessions opened, excluding the router's internal sessions");
     public final LongAdder sessionsClosed = new LongAdder();
+
+    /** Includes ended sessions until their testaments are stored and their backup knows that. */
+    public final LongAdder sessionsWithTestaments = new LongAdder();
+
     public final LongAdder callsOpened =
             counter("patchbay_calls_total", "Calls routed to a callee");
     public final LongAdder callsClosed = new LongAdder();

@@ -11,6 +11,7 @@ import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -24,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -134,34 +137,46 @@ class TestamentFailoverTest {
     }
 
     @Test
-    void stoppingNodeWithdrawsReplicasWithoutWaitingForAnswers() {
+    void withdrawsReplicasOfManySessions() {
         int sessions = 3 * PendingNodeQueries.MAX_IN_FLIGHT_PER_REALM;
         List<TestClient> clients = joinWithOneTestamentEach(sessions);
+        LongAdder unsettled = nodes.get(0).counters().sessionsWithTestaments;
         nodes.get(0).channels().forEach(InMemoryChannel::freeze);
 
         nodes.get(0).drain();
         clients.forEach(TestClient::disconnect);
         nodes.settle();
+        assertThat(unsettled.sum()).isEqualTo(sessions);
+        nodes.get(0).channels().forEach(InMemoryChannel::unfreeze);
+        nodes.settle();
 
+        assertThat(unsettled.sum()).isZero();
         assertPublishedOnceAfterNodeIsGone(sessions);
     }
 
-    @Test
-    void stoppingNodeWithdrawsReplicasOfSessionsThatEndedJustBefore() {
-        int sessions = 5 * PendingNodeQueries.MAX_IN_FLIGHT_PER_REALM;
-        List<TestClient> clients = joinWithOneTestamentEach(sessions);
-        List<InMemoryChannel> channels = nodes.get(0).channels();
-        channels.forEach(InMemoryChannel::freeze);
-        clients.forEach(TestClient::disconnect);
-        nodes.settle();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backupPublishesWhatAStoppingNodeHasNotStored(boolean hasWriteFailed) {
+        var stored = new CompletableFuture<Void>();
+        TestClient client = joinWithOneTestamentEach(1).getFirst();
+        Identity owner = new Identity("bridge", "bridge", "test", "test", Dict.EMPTY);
+        nodes.get(0)
+                .realm()
+                .broker()
+                .taps()
+                .add(owner, MatchPolicy.EXACT, Uri.of(TOPIC), (id, details, payload) -> stored);
 
         nodes.get(0).drain();
-        // The node still reads the answers that have arrived, but no later ones.
-        channels.forEach(InMemoryChannel::unfreeze);
-        channels.forEach(InMemoryChannel::freeze);
+        client.disconnect();
+        assertThat(subscribers.getFirst().received(Message.Event.class)).hasSize(1);
+        if (hasWriteFailed) {
+            stored.completeExceptionally(new IllegalStateException("expected by the test"));
+        }
         nodes.settle();
 
-        assertPublishedOnceAfterNodeIsGone(sessions);
+        assertPublishedOnceAfterNodeIsGone(1);
+        stored.complete(null);
+        nodes.settle();
     }
 
     @ParameterizedTest

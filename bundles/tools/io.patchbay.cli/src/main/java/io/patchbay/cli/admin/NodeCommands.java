@@ -50,6 +50,7 @@ public final class NodeCommands {
                         .example("--watch")
                         .exchange(NodeCommands::nodes)
                         .columns("node", "state", "address", "via"),
+                SafetyCommand.request(),
                 DecommissionCommand.request(),
                 delete(
                                 "forget",

@@ -9,8 +9,13 @@ import io.patchbay.cli.command.Option;
 import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.connection.LocalInstance;
 import io.patchbay.json.Json;
+import io.patchbay.support.concurrent.Handover;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +40,8 @@ public final class LifecycleCommands {
     /** Matches both the text and the JSON format of the log. */
     private static final Pattern LISTENER_LINE =
             Pattern.compile("[A-Za-z0-9._-]+ listens on [^ \"]*");
+
+    private static final Pattern HANDOVER_LINE = Pattern.compile(Handover.INCOMPLETE + "[^\"\n]*");
 
     private LifecycleCommands() {}
 
@@ -138,13 +145,30 @@ public final class LifecycleCommands {
         var router = new RouterProcess(invocation.environment(), LocalInstance.of(invocation));
         Optional<ProcessHandle> process = router.instance().process();
         if (process.isPresent()) {
+            Path log = router.instance().base().resolve("log/patchbay.log");
+            long logged = log.toFile().length();
             router.stop(process.get());
+            printIncompleteHandovers(invocation.terminal(), log, logged);
         } else {
             requireNoNamedNodes(router.instance());
         }
         invocation
                 .terminal()
                 .println(process.isPresent() ? "Patchbay stopped" : "Patchbay is not running");
+    }
+
+    /** Repeats what the router has logged about data that it could not hand over. */
+    private static void printIncompleteHandovers(Terminal terminal, Path log, long from)
+            throws IOException {
+        if (Files.isReadable(log)) {
+            try (InputStream in = Files.newInputStream(log)) {
+                in.skipNBytes(from <= Files.size(log) ? from : 0); // or else it was rotated
+                HANDOVER_LINE
+                        .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                        .results()
+                        .forEach(match -> terminal.info("Warning: " + match.group()));
+            }
+        }
     }
 
     private static void status(Invocation invocation) throws IOException {

@@ -23,6 +23,8 @@ import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.support.log.ClientFailure;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +41,8 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 final class HttpWampEndpoint implements HttpRoute {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpWampEndpoint.class);
+
     private static final int MAX_OPEN_BYTES = 8 * 1024;
     private static final int ID_BYTES = 16;
 
@@ -332,7 +336,11 @@ final class HttpWampEndpoint implements HttpRoute {
         forEachConnection(HttpWampConnection::shutDown);
         if (!connections.isEmpty()) {
             long graceMillis = SHUTDOWN_GRACE_PERIOD.toMillis();
-            allClosed.completeOnTimeout(false, graceMillis, TimeUnit.MILLISECONDS).join();
+            if (!allClosed.completeOnTimeout(false, graceMillis, TimeUnit.MILLISECONDS).join()) {
+                LOG.warn(
+                        "Timed out waiting for {} HTTP sessions to close; aborting them",
+                        connections.size());
+            }
         }
         forEachConnection(HttpWampConnection::closeNow);
     }

@@ -58,7 +58,7 @@ public final class AntiEntropyProtocol {
     private Set<String> reachableNodes = Set.of();
     private boolean isDiscovering = true;
     private Predicate<Set<String>> bootstrapGuard = emptyNodes -> true;
-    private boolean isExpelled;
+
     private boolean needsCopy;
 
     /** The number of records received from peers before this replica had caught up with them. */
@@ -144,10 +144,6 @@ public final class AntiEntropyProtocol {
                 status = status.without(missing);
             }
         }
-    }
-
-    boolean isExpelled() {
-        return isExpelled;
     }
 
     int peersAhead() {
@@ -241,7 +237,10 @@ public final class AntiEntropyProtocol {
     }
 
     private void send(String node, ReplicationMessage message) {
-        outbound.add(new OutboundMessage(node, message));
+        // An empty node would take the status of an expelled one for an offer to copy its records.
+        if (!replica.isExpelled()) {
+            outbound.add(new OutboundMessage(node, message));
+        }
     }
 
     private Status localStatus(String node, boolean replyRequested) {
@@ -259,7 +258,7 @@ public final class AntiEntropyProtocol {
 
     public void onMessage(String node, ReplicationMessage message) {
         PeerState peer = peers.get(node);
-        if (peer == null || isExpelled || !isAcceptable(peer, message)) {
+        if (peer == null || replica.isExpelled() || !isAcceptable(peer, message)) {
             return;
         }
         switch (message) {
@@ -271,7 +270,7 @@ public final class AntiEntropyProtocol {
             case NextPage nextPage -> sendNextPage(node, peer, nextPage);
             case Page page -> onPage(node, page);
             case BucketDigests digests -> onBucketDigests(node, digests);
-            case Expelled expelled -> isExpelled = expelled.actor().equals(replica.actor());
+            case Expelled expelled -> replica.onExpelled(expelled.actor());
         }
     }
 
@@ -332,7 +331,7 @@ public final class AntiEntropyProtocol {
     /** Handles an announcement that arrived by gossip. */
     public void onAnnouncement(Announcement announcement) {
         if (!replica.isBootstrapped()
-                || isExpelled
+                || replica.isExpelled()
                 || announcement.actor().node().equals(context.node())
                 || members.isExpelled(announcement.actor())
                 || announcer.apply(announcement)) {
@@ -354,7 +353,7 @@ public final class AntiEntropyProtocol {
 
     /** Returns the announcement that is due, if any. */
     Optional<Announcement> pollAnnouncement() {
-        if (isExpelled || (peers.isEmpty() && reachableNodes.isEmpty())) {
+        if (replica.isExpelled() || (peers.isEmpty() && reachableNodes.isEmpty())) {
             announcer.skipPending();
         }
         return announcer.poll();
@@ -477,6 +476,29 @@ public final class AntiEntropyProtocol {
             }
         }
         return replica.isBootstrapped() && !remaining.isEmpty();
+    }
+
+    /** Returns the changes that this replica has seen. */
+    public CausalContext seenChanges() {
+        return store.context();
+    }
+
+    /**
+     * Returns how many of some changes each of the nodes lacks at least, as far as they have
+     * reported, and polls a peer unless one has them all.
+     */
+    public long countUnconfirmed(CausalContext changes, Set<String> nodes) {
+        long count = changes.count();
+        for (String node : nodes) {
+            PeerState peer = peers.get(node);
+            if (peer != null && peer.isBootstrapped()) {
+                count = Math.min(count, changes.without(peer.context()).count());
+            }
+        }
+        if (count > 0) {
+            pollNextPeer();
+        }
+        return count;
     }
 
     void pollAllPeers() {

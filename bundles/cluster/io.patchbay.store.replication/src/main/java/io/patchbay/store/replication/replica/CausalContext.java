@@ -41,6 +41,17 @@ public final class CausalContext {
         return actors.length;
     }
 
+    /** Returns the number of dots. */
+    long count() {
+        long count = 0;
+        for (LongRangeSet ranges : rangesByActor) {
+            for (int i = 0; i < ranges.size(); i++) {
+                count += ranges.last(i) - ranges.first(i) + 1;
+            }
+        }
+        return count;
+    }
+
     List<ActorId> actors() {
         return List.of(actors);
     }

@@ -32,6 +32,10 @@ public final class Replica {
     private static final RecordKey RESIGNED =
             new RecordKey("local.replication.cluster", "resigned");
 
+    /** Holds the actor that has learned of its expulsion, which a restart must not undo. */
+    private static final RecordKey EXPELLED =
+            new RecordKey("local.replication.cluster", "expelled");
+
     final Context context;
     private final WriteBatch batch;
     final VersionedRecordStore store;
@@ -41,6 +45,7 @@ public final class Replica {
     private final AntiEntropyProtocol protocol;
     private Iterator<RecordKey> unversionedKeys = Collections.emptyIterator();
     private ReplicaIdentity identity;
+    private boolean isExpelled;
 
     /**
      * The dependencies and settings of a replica.
@@ -99,6 +104,7 @@ public final class Replica {
             this.identity = new ReplicaIdentity(newActor(), context.incarnation(), false, false);
             write(List.of(identity.toChange())); // peers may already know this member
         }
+        isExpelled = holdsActor(EXPELLED);
         if (identity.isBootstrapped() || isInUse) {
             bootstrap();
         }
@@ -274,22 +280,40 @@ public final class Replica {
         if (!hasResigned() && protocol.handOver(remaining)) {
             expel(context.node());
             write(List.of(ReplicaMembership.resignation(actor())));
-            write(List.of(RESIGNED.toChange(actor().toString().getBytes(UTF_8))));
+            writeActor(RESIGNED);
         }
     }
 
     public boolean hasResigned() {
-        byte[] resigned = batch.value(RESIGNED);
-        return resigned != null && new String(resigned, UTF_8).equals(actor().toString());
+        return holdsActor(RESIGNED);
+    }
+
+    boolean isExpelled() {
+        return isExpelled;
+    }
+
+    void onExpelled(ActorId expelled) {
+        if (expelled.equals(actor())) {
+            isExpelled = true;
+            writeActor(EXPELLED);
+        }
+    }
+
+    private void writeActor(RecordKey key) {
+        write(List.of(key.toChange(actor().toString().getBytes(UTF_8))));
+    }
+
+    private boolean holdsActor(RecordKey key) {
+        return Arrays.equals(batch.value(key), actor().toString().getBytes(UTF_8));
     }
 
     /** Returns the state of the resignation, and asks the peers to confirm a pending one. */
     public Resignation pollResignation() {
         if (!hasResigned()) {
-            return protocol.isExpelled() ? Resignation.EXPELLED : Resignation.NONE;
+            return isExpelled ? Resignation.EXPELLED : Resignation.NONE;
         }
         protocol.pollAllPeers();
-        return protocol.isExpelled() ? Resignation.CONFIRMED : Resignation.PENDING;
+        return isExpelled ? Resignation.CONFIRMED : Resignation.PENDING;
     }
 
     /** The replica state that must be carried across a restore. */
@@ -399,7 +423,7 @@ public final class Replica {
     public ReplicaState state() {
         return new ReplicaState(
                 isBootstrapped(),
-                protocol.isExpelled(),
+                isExpelled,
                 store.size(),
                 store.tombstoneCount(),
                 store.conflictCount(),
