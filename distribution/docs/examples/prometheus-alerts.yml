@@ -17,7 +17,7 @@ groups:
           summary: '{{ $labels.instance }} reports {{ $labels.kind }}; run "patchbay status" there'
 
       - alert: PatchbayNodeWarning
-        expr: patchbay_problem_info{severity="warning"} == 1
+        expr: patchbay_problem_info{severity="warning", kind!="data_unreplicated"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -29,6 +29,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} is cut off from most of the cluster'
+
+      - alert: PatchbayDataUnreplicated
+        expr: patchbay_problem_info{kind="data_unreplicated"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Acknowledged data exists only on the disk of {{ $labels.instance }}; run "patchbay cluster safe"'
 
       - alert: PatchbayMemoryBudgetHigh
         expr: patchbay_memory_bytes / patchbay_memory_limit_bytes > 0.8

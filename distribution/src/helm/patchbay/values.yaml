@@ -72,8 +72,10 @@ probeScheme: HTTP
 
 # The time for which a terminating pod keeps serving while load balancers remove it.
 preStopDelaySeconds: 5
-# Must exceed preStopDelaySeconds plus drain.timeout.
-terminationGracePeriodSeconds: 60
+# The longest time for which it then waits until other nodes have a copy of its data.
+preStopCopySeconds: 30
+# Must exceed the sum of these two times and drain.timeout.
+terminationGracePeriodSeconds: 90
 
 podAnnotations:
   prometheus.io/scrape: "true"

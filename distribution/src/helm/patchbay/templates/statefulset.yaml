@@ -109,7 +109,12 @@ spec:
           lifecycle:
             preStop:
               exec:
+                {{- if gt (int .Values.replicaCount) 1 }}
+                # A negative answer appears as the event FailedPreStopHook of the pod.
+                command: [sh, -c, 'sleep {{ .Values.preStopDelaySeconds }}; patchbay cluster safe "$PATCHBAY_NODE_NAME" --wait {{ .Values.preStopCopySeconds }}s']
+                {{- else }}
                 command: [sleep, {{ .Values.preStopDelaySeconds | quote }}]
+                {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/patchbay}
             - {name: tmp, mountPath: /tmp}

@@ -74,7 +74,8 @@ final class NumberPublisher implements AutoCloseable {
                 send(n);
             }
             for (int n = number; n < number + batchSize; n++) {
-                if (client.receive() == null) {
+                List<Object> response = client.receive();
+                if (response == null || !response.getFirst().equals(Wamp.PUBLISHED)) {
                     return;
                 }
                 acknowledged.add(Integer.toString(n));

@@ -13,6 +13,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -158,11 +159,8 @@ class RecoveryGuidesIT {
         run(n1, rollback.command("realm update").replace("URI", "realm1"));
         nodes.forEach(node -> awaitLog(node, "t\texact\t3\t"));
 
-        Section replacement = Section.of("clustering.md", "Replace a node");
-        eventually().until(() -> run(n1, replacement.command("cluster problems")).isBlank());
-        stop(n1);
-        replacement.remove(n1, "data/");
-        assertEvents(seeded(n1, n2).start(), 3);
+        replace("n1", n1, n2);
+        assertEvents(n1, 3);
 
         purgeDetachedLog(n1, n2);
 
@@ -172,6 +170,90 @@ class RecoveryGuidesIT {
         run(n1, forget.replace("NAME", "n2") + " --force");
         assertThat(Cli.of(n1.base()).expect(1, "cluster decommission n2").err())
                 .contains("without handing over its data");
+    }
+
+    private static void replace(String name, RouterProcess node, RouterProcess other)
+            throws Exception {
+        Section section = Section.of("clustering.md", "Replace a node");
+        run(other, section.command("cluster safe NAME").replace("NAME", name));
+        run(other, section.command("cluster decommission").replace("NAME", name));
+        node.exitCode();
+        section.remove(node, "data/");
+        seeded(node, other).start();
+        run(other, section.command("cluster safe --"));
+    }
+
+    private static void signal(RouterProcess node, String signal) throws Exception {
+        new ProcessBuilder("kill", "-" + signal, Long.toString(node.handle().pid()))
+                .start()
+                .waitFor();
+    }
+
+    @Test
+    void replacesNodeUnderLoadWhileItsFollowerLags() throws Exception {
+        try (var server = new WebhookServer()) {
+            server.respondWith(503);
+            RouterProcess n1 = bridgeNode("n1", server).start();
+            RouterProcess n2 = seeded(bridgeNode("n2", server), n1).start();
+            run(n1, "cluster safe --wait 1m");
+            List<String> acknowledged;
+            try (var publisher = new NumberPublisher(n1)) {
+                signal(n2, "STOP");
+                publisher.publishAtRate(5000, 0, 500).join();
+                assertThat(Cli.of(n1.base()).expect(1, "cluster safe n1").out())
+                        .containsPattern("the queue of n1 for mapping orders: [1-9]\\d+ bytes");
+                Thread load = publisher.publishAtRate(50, 500, 100_000);
+                signal(n2, "CONT");
+                eventually().until(() -> run(n2, "cluster status").contains("n1\tup"));
+
+                replace("n1", n1, n2);
+                load.join();
+                acknowledged = publisher.acknowledged();
+            }
+
+            n2.kill();
+            eventually().until(() -> n1.problems("node_unreachable").containsKey("n2"));
+            assertThat(Cli.of(n1.base()).expect(1, "cluster safe").out())
+                    .contains("the copy of the queue of n2", "n2: not safe");
+            run(n1, "cluster forget n2 --force");
+            server.respondWith(204);
+            eventually().until(() -> new HashSet<>(server.bodies()).containsAll(acknowledged));
+        }
+    }
+
+    @Test
+    void stopReportsWhatHasNoCopy() throws Exception {
+        try (var server = new WebhookServer()) {
+            server.respondWith(503);
+            RouterProcess n1 = bridgeNode("n1", server).start();
+            RouterProcess n2 = seeded(bridgeNode("n2", server), n1).start();
+            stop(n2);
+            assertThat(n2.log()).doesNotContain("incomplete handover");
+            try (var publisher = new NumberPublisher(n1)) {
+                publisher.publish(0, 1);
+            }
+
+            assertThat(runOffline(n1, "stop"))
+                    .containsPattern(
+                            "incomplete handover: .*the queue of n1 for mapping orders: \\d+ bytes");
+        }
+    }
+
+    private RouterProcess bridgeNode(String name, WebhookServer server) throws IOException {
+        RouterProcess node = node(name);
+        node.withConfig(
+                        "realms.json",
+                        REALMS.replace("\"uri\": \"t\"}", "\"uri\": \"com.example.orders\"}"))
+                .withConfig(
+                        "bridges.json",
+                        """
+                        {"links": [{"name": "web", "connector": "http", "url": "%s"}],
+                         "mappings": [{"name": "orders", "link": "web", "retry": {"max": "100ms"},
+                           "match": {"realm": "realm1", "topic": "com.example.orders"},
+                           "action": {"value": "{{event.args |> head}}", "options": {"encoding": "string"}}}]}
+                        """
+                                .formatted(server.url()));
+        return node;
     }
 
     private static void purgeDetachedLog(RouterProcess n1, RouterProcess n2) throws Exception {
