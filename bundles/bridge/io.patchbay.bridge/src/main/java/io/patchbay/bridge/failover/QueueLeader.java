@@ -88,6 +88,7 @@ final class QueueLeader {
     private volatile String awaitedFollower;
 
     private volatile @Nullable QueuePeer follower;
+    private @Nullable QueueLeader lastDeadLetterLeader;
     private boolean isClosed;
     private long journalId;
 
@@ -119,6 +120,9 @@ final class QueueLeader {
     private long heldStart;
 
     private long heldDeadLettersEnd;
+
+    /** The end of the dead letters when the follower had caught up, or -1. */
+    private long earlierDeadLettersEnd = -1;
 
     /** When a repair last made progress or was not needed. */
     private long repairNanos;
@@ -229,14 +233,37 @@ final class QueueLeader {
                                 + " has not confirmed");
     }
 
-    /** Returns whether there is nothing before a position that the follower is about to confirm. */
+    /** Returns whether the events before a position have a copy, or can never have one. */
     private boolean isSettledBefore(long position) {
         long safe = safePosition();
-        return follower == null
-                || isFollowerSilent()
-                || safe >= position
+        return safe >= position
                 || oversized.toList().stream()
                         .anyMatch(range -> range.start() <= safe && position <= range.end());
+    }
+
+    /** Returns the leader of the dead letters, also if they have closed before this queue. */
+    private @Nullable QueueLeader deadLetterLeader() {
+        QueueLeader current = deadLetters.get();
+        lastDeadLetterLeader = current == null ? lastDeadLetterLeader : current;
+        return lastDeadLetterLeader;
+    }
+
+    /**
+     * Returns whether the copies on former followers are no longer needed for dead letters. Ignores
+     * those that are added after the first call for a follower, because they may never cease.
+     */
+    private boolean areEarlierDeadLettersCopied() {
+        QueueLeader letters = deadLetterLeader();
+        if (letters != null && earlierDeadLettersEnd < 0) {
+            earlierDeadLettersEnd = letters.end();
+        }
+        return letters == null || letters.isSettledBefore(earlierDeadLettersEnd);
+    }
+
+    /** Returns whether no copy of this queue is needed any more, not even for a dead letter. */
+    boolean isDrained() {
+        QueueLeader letters = deadLetterLeader();
+        return queuedBytes() == 0 && (letters == null || letters.isSettledBefore(letters.end()));
     }
 
     /**
@@ -244,7 +271,7 @@ final class QueueLeader {
      * the queue may have become a dead letter, which must have a copy first.
      */
     private long discardablePosition(long start) {
-        QueueLeader letters = deadLetters.get();
+        QueueLeader letters = deadLetterLeader();
         if (letters == null) {
             return start;
         }
@@ -433,6 +460,7 @@ final class QueueLeader {
         isInFlight = false;
         lateNanos = 0;
         sentAckPosition = -1;
+        earlierDeadLettersEnd = -1;
         replicatedPosition = 0;
         followerHoleBytes = 0;
         catchUpPosition = files.journal().end();
@@ -541,7 +569,9 @@ final class QueueLeader {
         isInFlight = false;
         replicatedPosition = progress.end();
         followerHoleBytes = progress.holeBytes();
-        if (holders.size() > 1 && backlogBytes(Set.of(node)) == 0) {
+        if (holders.size() > 1
+                && backlogBytes(Set.of(node)) == 0
+                && areEarlierDeadLettersCopied()) {
             holders.keySet().stream()
                     .filter(other -> other != peer)
                     .toList()
@@ -559,11 +589,19 @@ final class QueueLeader {
         isClosed = true;
         QueuePeer last = follower;
         long start = files.journal().start();
-        if (queuedBytes() == 0) {
+        if (isDrained()) {
             // A node that has removed the mapping first holds a replica, but is not the follower.
             List.copyOf(holders.keySet()).forEach(this::release);
         } else if (last != null && holders.containsKey(last)) {
-            last.send(new Records(queueId(), start, start, List.of(), files.missing(), ++sequence));
+            long acknowledged = Math.max(0, discardablePosition(start));
+            last.send(
+                    new Records(
+                            queueId(),
+                            acknowledged,
+                            start,
+                            List.of(),
+                            files.missing(),
+                            ++sequence));
         }
         follower = null;
         completeWaiters();

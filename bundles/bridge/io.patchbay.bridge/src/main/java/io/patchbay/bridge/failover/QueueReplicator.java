@@ -317,7 +317,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         QueueJournal files = leader.queue.files();
         long start = files.journal().start();
         if (start > 0
-                && start == leader.end()
+                && leader.isDrained()
                 && !files.follower().isEmpty()
                 && files.missing().isEmpty()) {
             drainedQueues.add(files.id(), start);

@@ -189,6 +189,24 @@ class QueueSafetyTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {4, 6})
+    void keepsCopyOfEventsWhoseDeadLettersHaveNoneAtAStop(int failed) throws IOException {
+        Member first = cluster.start("n1");
+        cluster.start("n2");
+        first.publish(0, 1, 2, 3, 4, 5);
+        cluster.advanceSeconds(1);
+        for (int i = 0; i < failed; i++) {
+            first.failNext();
+        }
+
+        first.stop();
+        cluster.removed.add("n1");
+        cluster.advanceSeconds(5);
+
+        assertThat(remainingEvents()).containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L, 5L);
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void releasesCopyOfClosedQueueOnlyIfItWasDelivered(boolean isDelivered) throws IOException {
         Member first = cluster.start("n1");
