@@ -4,6 +4,7 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.concurrent.Handover;
+import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 
@@ -27,6 +28,9 @@ import java.util.stream.Collectors;
  * ends when that data is copied. A question is answered by the first round that begins after it, so
  * any number of questions share the work. Rounds also run unasked, and one that lasts is a problem.
  *
+ * <p>Detached data is never copied and has a problem of its own. It makes the answer negative, but
+ * neither a round nor a stop waits for it.
+ *
  * <p>Thread-safe. {@link #step} must be called periodically, by one thread that may block.
  */
 final class DiskSafety implements AutoCloseable {
@@ -37,8 +41,6 @@ final class DiskSafety implements AutoCloseable {
 
     /** Shorter than the time for which a query of all nodes waits for each. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
-
-    private static final int MAX_DESCRIPTIONS = 20;
 
     /**
      * @param question the round that must end; asking for it again continues the wait
@@ -56,10 +58,15 @@ final class DiskSafety implements AutoCloseable {
 
     private long begunRounds;
     private long endedRounds;
+
+    /** The last round that ended without detached data. */
+    private long lastCompleteRound;
+
     private long roundStartNanos;
     private long nextIdleStepNanos;
     private long askedUntilNanos;
     private List<String> missing = List.of();
+
     private CompletableFuture<Boolean> roundEnd = new CompletableFuture<>();
     private CompletableFuture<Boolean> nextRoundEnd = new CompletableFuture<>();
 
@@ -90,11 +97,13 @@ final class DiskSafety implements AutoCloseable {
     }
 
     private synchronized Answer answer(long question) {
-        if (question <= endedRounds) {
+        if (question <= lastCompleteRound) {
             return new Answer(question, List.of());
         }
+        // A round that has left out detached data does not cover it once it is restored.
         return new Answer(
-                question, missing.isEmpty() ? List.of("the check has not finished yet") : missing);
+                question <= endedRounds ? 0 : question,
+                missing.isEmpty() ? List.of("the check has not finished yet") : missing);
     }
 
     /** Continues the current round or begins the next, if that is due. */
@@ -124,19 +133,25 @@ final class DiskSafety implements AutoCloseable {
     }
 
     /** Returns the future to complete without the lock. */
-    private synchronized CompletableFuture<Boolean> endStep(List<String> found) {
-        missing = found;
+    private synchronized CompletableFuture<Boolean> endStep(List<String> all) {
+        List<String> found = withoutDetached(all);
+        missing = Handover.abbreviate(all);
         boolean isLasting =
                 !found.isEmpty()
                         && hasOtherMembers()
                         && nanoClock.getAsLong() - roundStartNanos >= PROBLEM_DELAY.toNanos();
         problems.replaceAll(
                 ProblemKind.DATA_UNREPLICATED,
-                isLasting ? Map.of(cluster.self().name(), String.join("; ", found)) : Map.of());
+                isLasting
+                        ? Map.of(
+                                cluster.self().name(),
+                                String.join("; ", Handover.abbreviate(found)))
+                        : Map.of());
         if (!found.isEmpty()) {
             return new CompletableFuture<>();
         }
         endedRounds++;
+        lastCompleteRound = all.isEmpty() ? endedRounds : lastCompleteRound;
         CompletableFuture<Boolean> ended = roundEnd;
         roundEnd = nextRoundEnd;
         nextRoundEnd = new CompletableFuture<>();
@@ -160,13 +175,11 @@ final class DiskSafety implements AutoCloseable {
                                     round.computeIfAbsent(holder, DataHolder::checkCopies)
                                             .poll(running)));
         }
-        if (found.size() > MAX_DESCRIPTIONS) {
-            List<String> rest = found.subList(MAX_DESCRIPTIONS, found.size());
-            int count = rest.size();
-            rest.clear();
-            found.add("and " + count + " more");
-        }
         return List.copyOf(found);
+    }
+
+    private static List<String> withoutDetached(List<String> descriptions) {
+        return descriptions.stream().filter(it -> !DataCatalog.describesDetachedData(it)).toList();
     }
 
     private Set<String> runningNodes() {
@@ -185,7 +198,9 @@ final class DiskSafety implements AutoCloseable {
         if (hasOtherMembers()) {
             var round = new HashMap<DataHolder, DataHolder.CopyCheck>();
             Handover.await(
-                    () -> CompletableFuture.supplyAsync(() -> poll(round), executor),
+                    () ->
+                            CompletableFuture.supplyAsync(
+                                    () -> withoutDetached(poll(round)), executor),
                     () -> !runningNodes().isEmpty(),
                     timeout);
         }

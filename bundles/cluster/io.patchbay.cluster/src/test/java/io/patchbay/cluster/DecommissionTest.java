@@ -217,7 +217,7 @@ class DecommissionTest {
         assertThat(decommission.state()).isEqualTo(Decommission.State.LEAVING);
     }
 
-    private static final class StoredData implements DataHolder {
+    private static class StoredData implements DataHolder {
         int stored;
         int copied;
 
@@ -259,6 +259,29 @@ class DecommissionTest {
             CompletableFuture<DiskSafety.Answer> repeated = safety.ask(answer.join().question());
             safety.step();
             assertThat(repeated.resultNow().missing()).isEmpty();
+        }
+    }
+
+    @Test
+    void detachedDataIsNotSafeButDelaysNoRound() {
+        node.reachable.add(node.self());
+        String detached = "the history of a is detached; restore its owner";
+        decommission.holders.addFirst(
+                new StoredData() {
+                    @Override
+                    public CopyCheck checkCopies() {
+                        return running -> CompletableFuture.completedStage(List.of(detached));
+                    }
+                });
+        var nanos = new AtomicLong();
+        try (var safety = new DiskSafety(node, decommission, nanos::get)) {
+            CompletableFuture<DiskSafety.Answer> answer = safety.ask(0);
+            safety.step();
+            nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+            safety.step();
+
+            assertThat(answer.resultNow().missing()).containsExactly(detached);
+            assertThat(unreplicatedProblems()).isEmpty();
         }
     }
 

@@ -98,6 +98,7 @@ final class ReplicationLifecycle implements ClusterIdentity, DataHolder, AutoClo
     private volatile boolean isClosed;
     private volatile @Nullable Replicator replicator;
     private volatile ReplicaState state = ReplicaState.STANDALONE;
+    private volatile boolean hasResigned;
     private volatile String pendingCondition = "cluster discovery";
 
     /**
@@ -336,6 +337,7 @@ final class ReplicationLifecycle implements ClusterIdentity, DataHolder, AutoClo
     /** Updates the state after a replica step. Runs on the replicator thread. */
     private void updateState(Replica replica) {
         boolean wasExpelled = state.isExpelled();
+        hasResigned = replica.hasResigned();
         state = replica.state();
         channels.updateSynced(replica);
         if (!isOpen) {
@@ -344,7 +346,7 @@ final class ReplicationLifecycle implements ClusterIdentity, DataHolder, AutoClo
         // No minimum applies, because operators need the master realm of an isolated node.
         discoveredPeers.ifPresent(nodes -> catchUp.update(nodes, channels::isSynced, 0));
         if (state.isExpelled()) {
-            if (!wasExpelled && !replica.hasResigned()) {
+            if (!wasExpelled && !hasResigned) {
                 fence();
                 reportWait();
             }
@@ -505,7 +507,7 @@ final class ReplicationLifecycle implements ClusterIdentity, DataHolder, AutoClo
 
     Optional<String> unmetCondition() {
         if (state.isExpelled()) {
-            return Optional.of(EXPELLED_MESSAGE);
+            return Optional.of(hasResigned ? "this node was decommissioned" : EXPELLED_MESSAGE);
         }
         Optional<Throwable> failure = replicator().flatMap(Replicator::failure);
         if (failure.isPresent()) {

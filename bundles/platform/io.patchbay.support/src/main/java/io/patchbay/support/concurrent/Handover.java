@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The one way in which a stopping node or bundle waits for its data to reach other nodes: for as
@@ -30,6 +31,7 @@ public final class Handover {
     private static final long MIN_ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long POLL_MILLIS = 20;
+    private static final int MAX_DESCRIPTIONS = 20;
 
     private Handover() {}
 
@@ -71,7 +73,18 @@ public final class Handover {
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("Failed to find out what is left to hand over", e);
         }
-        LOG.warn("{}: {}", INCOMPLETE, String.join("; ", left));
+        LOG.warn("{}: {}", INCOMPLETE, String.join("; ", abbreviate(left)));
         return false;
+    }
+
+    /** Shortens a list of descriptions for display. */
+    public static List<String> abbreviate(List<String> descriptions) {
+        int omitted = descriptions.size() - MAX_DESCRIPTIONS;
+        return omitted <= 0
+                ? descriptions
+                : Stream.concat(
+                                descriptions.stream().limit(MAX_DESCRIPTIONS),
+                                Stream.of("and " + omitted + " more"))
+                        .toList();
     }
 }

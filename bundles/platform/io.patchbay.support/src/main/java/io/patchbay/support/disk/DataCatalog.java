@@ -51,6 +51,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread-safe. Unless noted otherwise, methods may block on the disk.
  */
 public final class DataCatalog implements AutoCloseable {
+    private static final String IS_DETACHED = " is detached;";
+
     /** Counts only while the node runs, so that neither a clock jump nor downtime shortens it. */
     public static final Duration GRACE_PERIOD = Duration.ofDays(7);
 
@@ -317,6 +319,11 @@ public final class DataCatalog implements AutoCloseable {
                 .whenComplete((done, failure) -> awaitedDeletions.remove(deleted));
     }
 
+    /** Returns whether an item of {@link #describeAllExcept} is about detached data. */
+    public static boolean describesDetachedData(String description) {
+        return description.contains(IS_DETACHED);
+    }
+
     /** Describes the data that is not open, and can therefore not be moved to another node. */
     public synchronized List<String> describeAllExcept(Set<String> open) {
         var descriptions = new ArrayList<String>();
@@ -327,9 +334,12 @@ public final class DataCatalog implements AutoCloseable {
                     }
                     descriptions.add(
                             isDetached(id) && entry.bytes >= 0
-                                    ? "%s is detached; restore its owner on this node, or give up its %d bytes with 'patchbay detached purge %s'"
+                                    ? "%s%s restore its owner on this node, or give up its %d bytes with 'patchbay detached purge %s'"
                                             .formatted(
-                                                    entry.describe(scope), entry.bytes, qualify(id))
+                                                    entry.describe(scope),
+                                                    IS_DETACHED,
+                                                    entry.bytes,
+                                                    qualify(id))
                                     : entry.describe(scope)
                                             + " is not open; if this lasts, remove the cause that 'patchbay cluster problems' shows");
                 });

@@ -120,7 +120,7 @@ final class SafetyCommand {
 
     private static void print(Invocation invocation, @Nullable Object answers) {
         for (Object answer : JsonValues.asArray(answers)) {
-            String verdict = isSafe(answer) ? ": safe" : ": not safe; without a confirmed copy:";
+            String verdict = isSafe(answer) ? ": safe" : ": not safe:";
             invocation.terminal().println(Values.text(answer, "node") + verdict);
             for (Object missing : JsonValues.asArray(JsonValues.get(answer, "missing"))) {
                 invocation.terminal().println("  " + missing);
