@@ -36,6 +36,8 @@ final class Cbor {
 
     static final int POSITIVE_BIGNUM = 2;
     static final int NEGATIVE_BIGNUM = 3;
+    static final int DECIMAL_FRACTION = 4;
+    static final int UUID = 37;
 
     /** The tag with which JavaScript libraries mark plain bytes (RFC 8746). */
     static final int UINT8_ARRAY = 64;

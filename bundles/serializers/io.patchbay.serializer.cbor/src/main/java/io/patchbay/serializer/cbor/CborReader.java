@@ -6,12 +6,19 @@ import io.patchbay.wamp.format.EncodeBudget;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 
+import org.jspecify.annotations.Nullable;
+
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
- * Reads CBOR in place. Tags other than bignum tags are ignored, {@code undefined} is read as null,
+ * Reads CBOR in place. Decimal fractions and UUIDs are read as text, because other formats lack
+ * them. Other tags than these and those of bignums are ignored, {@code undefined} is read as null,
  * and simple values that RFC 8949 does not define are rejected.
  */
 final class CborReader extends BinaryReader {
@@ -20,6 +27,11 @@ final class CborReader extends BinaryReader {
      * string.
      */
     static final int MAX_BIGNUM_BYTES = 416;
+
+    /** A decimal with more fractional digits is written with an exponent. */
+    private static final int MAX_PLAIN_SCALE = 40;
+
+    private static final int UUID_BYTES = 16;
 
     @Override
     public ValueKind peek() {
@@ -52,7 +64,55 @@ final class CborReader extends BinaryReader {
         };
     }
 
+    /** Returns the value at the current position if it is a decimal fraction or UUID. */
+    private @Nullable Object peekTextValue() {
+        if (Cbor.major(Cbor.initialByte(data, pos, end)) != Cbor.TAG) {
+            return null;
+        }
+        int untagged = Cbor.skipTags(data, pos, end);
+        long tag = Cbor.innermostTag(data, pos, untagged);
+        int first = data[untagged] & 0xff;
+        boolean isCandidate =
+                tag == Cbor.UUID
+                        ? Cbor.major(first) == Cbor.BINARY
+                        : tag == Cbor.DECIMAL_FRACTION && Cbor.major(first) == Cbor.LIST;
+        if (!isCandidate
+                || Cbor.info(first) == Cbor.INDEFINITE
+                || Cbor.size(data, untagged, end, first, 1)
+                        != (tag == Cbor.UUID ? UUID_BYTES : 2)) {
+            return null;
+        }
+        int content = Cbor.headEnd(untagged, first);
+        if (tag == Cbor.UUID) {
+            ByteBuffer bytes = ByteBuffer.wrap(data, content, UUID_BYTES);
+            return new UUID(bytes.getLong(), bytes.getLong());
+        }
+        int start = pos;
+        try {
+            pos = content;
+            BigInteger exponent = readIfInteger();
+            BigInteger mantissa = exponent == null ? null : readIfInteger();
+            return exponent == null || mantissa == null || exponent.bitLength() >= Integer.SIZE - 1
+                    ? null
+                    : new BigDecimal(mantissa, -exponent.intValue());
+        } finally {
+            pos = start;
+        }
+    }
+
+    /** Does not look into nested fractions, which could recurse without a limit. */
+    private @Nullable BigInteger readIfInteger() {
+        int untagged = Cbor.skipTags(data, pos, end);
+        boolean isInteger =
+                Cbor.major(data[untagged] & 0xff) <= Cbor.NEGATIVE
+                        || (untagged > pos && isBignum(untagged));
+        return isInteger ? readBigInteger() : null;
+    }
+
     private ValueKind peekTagged() {
+        if (peekTextValue() != null) {
+            return ValueKind.STRING;
+        }
         int untagged = Cbor.skipTags(data, pos, end);
         return isBignum(untagged)
                 ? ValueKind.BIG_INTEGER
@@ -184,7 +244,19 @@ final class CborReader extends BinaryReader {
 
     @Override
     protected void consumeString() {
-        consumeContent(Cbor.TEXT, "a string");
+        Object value = peekTextValue();
+        if (value == null) {
+            consumeContent(Cbor.TEXT, "a string");
+            return;
+        }
+        String text =
+                value instanceof BigDecimal number
+                                && number.scale() >= 0
+                                && number.scale() <= MAX_PLAIN_SCALE
+                        ? number.toPlainString()
+                        : value.toString();
+        skip();
+        setContent(text.getBytes(StandardCharsets.US_ASCII), 0, text.length());
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.math.BigInteger;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -331,6 +332,26 @@ class CborReaderTest {
         assertThat(reader.peek()).isEqualTo(ValueKind.BINARY);
         reader.readBinary();
         reader.end();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "c48221196ab3, 273.15",
+        "c4822120, -0.01",
+        "c482020c, 1.2E+3",
+        "c48220c249010000000000000000, 1844674407370955161.6",
+        "c4823a000f423f01, 1E-1000000",
+        "d825508c8a8d0e5f3b4c1d9e2f0a1b2c3d4e5f, 8c8a8d0e-5f3b-4c1d-9e2f-0a1b2c3d4e5f"
+    })
+    void readsDecimalsAndUuidsAsText(String hex, String text) {
+        assertThat(read(hex)).isEqualTo(text);
+        assertThat(read("82" + hex + "01")).isEqualTo(List.of(text, 1L));
+        skip(hex);
+    }
+
+    @Test
+    void readsMalformedDecimalAsList() {
+        assertThat(read("c482216161")).isEqualTo(List.of(-2L, "a"));
     }
 
     @Test
