@@ -6,6 +6,7 @@ import io.patchbay.cluster.wire.UnknownDataCounters;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.MemoryBudget.Use;
+import io.patchbay.support.memory.NodeMemory;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,9 +20,18 @@ public final class ChannelResources {
     private final MemoryAccount account;
     private final AtomicLong chargedBytes = new AtomicLong();
 
+    private final AtomicLong queuedBytes = new AtomicLong();
+
     public ChannelResources(LinkSettings settings, MemoryBudget budget) {
         this.settings = settings;
         this.account = budget.openUnsheddable("the channel buffers");
+    }
+
+    /**
+     * Adjusts the unsent bytes of all channels, and returns whether the node's budget holds them.
+     */
+    boolean addQueued(long bytes) {
+        return queuedBytes.addAndGet(bytes) <= NodeMemory.SHARED.limit();
     }
 
     /** Charges or releases memory that flow control bounds. */

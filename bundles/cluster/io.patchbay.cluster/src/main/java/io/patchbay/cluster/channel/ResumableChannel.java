@@ -93,6 +93,7 @@ public final class ResumableChannel implements ClusterChannel {
     private long lastAckSent;
     private long lastNackSent = -1;
     private long chargedBytes;
+    private long queuedBytes;
     private int segmentsInTick;
     private int stalledTicks;
     private int idleTicks;
@@ -390,6 +391,8 @@ public final class ResumableChannel implements ClusterChannel {
         if (outbound.buffer.size()
                 > resources.settings.queueLimitBytes() + DEDICATED_WINDOW_BYTES) {
             finish("its queue exceeds queue.limit");
+        } else if (!updateQueued() && queuedBytes > DEDICATED_WINDOW_BYTES) {
+            finish("the queues of all channels exceed the memory budget");
         } else if (!updateCharge()) {
             finish("the replay buffers exceed resume.buffer.limit or their memory budget");
         } else {
@@ -425,13 +428,23 @@ public final class ResumableChannel implements ClusterChannel {
         }
     }
 
+    /** Returns whether the queues of all channels fit into the memory budget together. */
+    private boolean updateQueued() {
+        long previous = queuedBytes;
+        queuedBytes = isClosed ? 0 : outbound.pendingBytes();
+        return queuedBytes == previous || resources.addQueued(queuedBytes - previous);
+    }
+
     /**
-     * Charges the buffers, except for the pending bytes, which the protocol bounds.
+     * Charges the buffers. The routing protocol, which alone is resumable, charges its pending
+     * bytes itself, because it refuses messages that do not fit.
      *
      * @return false if the channel is suspended and its replay buffer may not grow
      */
     private boolean updateCharge() {
-        long bytes = outbound.buffer.size() - outbound.pendingBytes() + inbound.bufferedBytes();
+        long chargedElsewhere =
+                handler instanceof ResumableChannelHandler ? outbound.pendingBytes() : 0;
+        long bytes = outbound.buffer.size() - chargedElsewhere + inbound.bufferedBytes();
         if (bytes > chargedBytes) {
             long growth = Math.ceilDiv(bytes - chargedBytes, CHARGE_UNIT_BYTES) * CHARGE_UNIT_BYTES;
             if (!isSuspended) {
@@ -550,6 +563,7 @@ public final class ResumableChannel implements ClusterChannel {
         }
         inbound.clear();
         releaseCharge();
+        updateQueued();
         try {
             notifyClosed(reason);
         } finally {

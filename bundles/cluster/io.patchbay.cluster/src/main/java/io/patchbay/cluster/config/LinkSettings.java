@@ -20,7 +20,7 @@ public record LinkSettings(
         @Setting(key = "queue.limit", byDefault = "512MiB", min = "64KiB", restart = true)
                 @Description(
                         "Maximum size of the outbound queue of one channel. The channel is closed"
-                                + " when it is exceeded.")
+                                + " when it is exceeded, or when the queues of all channels exceed the node's memory budget.")
                 long queueLimitBytes,
         @Setting(key = "heartbeat.interval", byDefault = "1s", min = "1ms", restart = true)
                 @Description("Idle time before a connection to another node is probed.")
