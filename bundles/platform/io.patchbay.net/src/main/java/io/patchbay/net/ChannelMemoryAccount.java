@@ -12,6 +12,7 @@ import io.patchbay.support.memory.RealmMemory;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -221,7 +222,7 @@ public final class ChannelMemoryAccount {
             lastRead = 2L * in.readableBytes(); // buffers grow by doubling
             if (!addInput(lastRead)) {
                 in.release();
-            } else if (in.capacity() <= lastRead) {
+            } else if (Objects.requireNonNullElse(in.unwrap(), in).capacity() <= lastRead) {
                 context.fireChannelRead(in);
             } else {
                 // A decoder that waits for more input would retain the whole read buffer.

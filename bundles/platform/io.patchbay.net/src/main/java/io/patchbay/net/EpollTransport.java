@@ -8,11 +8,13 @@ import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.patchbay.net.IoTransport.RemainingInput;
 
 import org.slf4j.LoggerFactory;
 
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.util.Optional;
 
 /**
  * The Linux epoll transport. Only the {@code Epoll} classes reference Netty's native transport
@@ -24,6 +26,8 @@ final class EpollTransport {
      * reader's progress for minutes. It does not limit the data in flight.
      */
     private static final long MAX_UNSENT_BYTES = 64 * 1024;
+
+    private static final int TCP_ESTABLISHED = 1;
 
     private EpollTransport() {}
 
@@ -43,7 +47,27 @@ final class EpollTransport {
                 path -> new DomainSocketAddress(path.toString()),
                 EpollTransport::toJdkAddress,
                 EpollTransport::exposeWriteProgress,
-                EpollDeadPeerDetector::install);
+                EpollDeadPeerDetector::install,
+                EpollTransport::remainingInput);
+    }
+
+    /** Reads the socket directly, because Netty cannot poll it again once it has seen the close. */
+    private static Optional<RemainingInput> remainingInput(Channel channel) {
+        if (!(channel instanceof EpollSocketChannel socket)
+                || !socket.isActive()
+                || socket.tcpInfo().state() == TCP_ESTABLISHED) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                buffer -> {
+                    int length =
+                            socket.fd()
+                                    .read(
+                                            buffer.nioBuffer(0, buffer.capacity()),
+                                            0,
+                                            buffer.capacity());
+                    buffer.writerIndex(Math.max(0, length));
+                });
     }
 
     private static SocketAddress toJdkAddress(SocketAddress address) {

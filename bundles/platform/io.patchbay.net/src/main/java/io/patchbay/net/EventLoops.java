@@ -78,7 +78,8 @@ public final class EventLoops implements MetricSource {
         for (EventExecutor executor : group) {
             loops.put(
                     executor,
-                    new NettyLoop((EventLoop) executor, loops.size(), count, largeMessages));
+                    new NettyLoop(
+                            (EventLoop) executor, transport, loops.size(), count, largeMessages));
             // A thread that started later could inherit a plug-in's context class loader.
             executor.execute(() -> {});
         }

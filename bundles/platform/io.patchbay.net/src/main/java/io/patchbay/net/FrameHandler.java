@@ -44,6 +44,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     private long chargedBytes;
     private @Nullable LargeMessage waiting;
     private boolean isProcessingLarge;
+    private boolean hasStalled;
 
     protected byte[] buffer = EMPTY;
     protected int bufferedBytes;
@@ -135,8 +136,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             }
             read(in);
             chargeInput();
-            connection.setReceivingLargeFrame(
-                    !hasBacklog && bufferedBytes >= SharedReadBufferAllocator.SMALL_READ_BYTES);
+            connection.setPartialFrameBytes(hasBacklog ? 0 : bufferedBytes);
         } finally {
             in.release();
             if (hasTurn) {
@@ -153,7 +153,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         if (heartbeat != null) {
             heartbeat.stop();
         }
-        // Epoll reads to the end of the stream even while reading is paused.
+        // The end of the stream can arrive together with input that has to wait.
         if (frameTimeout != null
                 && connection.deferDisconnect(hasUndeliveredInput(), this::disconnect)) {
             abortWhenStalled();
@@ -162,16 +162,21 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void abortWhenStalled() {
+    /** Limits how long the remaining input of a closed peer may wait without progress. */
+    final void abortWhenStalled() {
+        if (frameTimer != null) {
+            frameTimer.cancel();
+        }
         long deliveredAtStart = deliveredMessages;
         Runnable check =
                 () -> {
-                    if (deliveredMessages > deliveredAtStart) {
+                    if (deliveredMessages > deliveredAtStart || connection.awaitsOnlyTurn()) {
                         abortWhenStalled();
                     } else {
                         NettyChannels.setCloseCause(
                                 connection.channel(),
                                 "the peer disconnected while its input was paused, which is discarded");
+                        hasStalled = true;
                         connection.abort();
                     }
                 };
@@ -185,8 +190,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * Returns whether the connection may buffer so much input while reading is paused. Epoll reads
-     * the whole socket buffer when the peer closes, and that input must not be lost. A session's
-     * buffers are therefore limited only by the memory of its realm.
+     * the whole socket buffer when the peer resets the connection, and that input must not be lost.
+     * A session's buffers are therefore limited only by the memory of its realm.
      *
      * @param limit the maximum in bytes for other connections
      */
@@ -194,7 +199,14 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         return bytes <= limit || (frameTimeout != null && connection.mayDeliverAfterClose());
     }
 
+    /** Returns the number of complete frames in the {@link #buffer}. */
+    protected abstract int countBufferedFrames();
+
     private void disconnect() {
+        int discarded = (hasBacklog ? countBufferedFrames() : 0) + (waiting == null ? 0 : 1);
+        if ((discarded > 0 || hasStalled) && connection.handler() != null) {
+            connection.handler().onInputDiscarded(Math.max(1, discarded));
+        }
         discardBuffer();
         waiting = null;
         closeInboundAccount();

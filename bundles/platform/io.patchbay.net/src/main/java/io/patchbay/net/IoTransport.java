@@ -1,5 +1,6 @@
 package io.patchbay.net;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
@@ -9,10 +10,12 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
+import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,6 +30,8 @@ import java.util.function.UnaryOperator;
  *     slow reader
  * @param detectDeadPeer configures a new channel to close once its peer is unreachable for the
  *     timeout
+ * @param remainingInput returns what a peer has sent before it closed or reset the connection, or
+ *     empty if it has not. Only needed for a transport that then reads even while it is paused
  */
 record IoTransport(
         String name,
@@ -37,7 +42,14 @@ record IoTransport(
         Function<Path, SocketAddress> unixAddress,
         UnaryOperator<SocketAddress> toJdkAddress,
         Consumer<Channel> exposeWriteProgress,
-        BiConsumer<Channel, Duration> detectDeadPeer) {
+        BiConsumer<Channel, Duration> detectDeadPeer,
+        Function<Channel, Optional<RemainingInput>> remainingInput) {
+
+    /** The unread input of a socket whose peer has closed. Reading it never blocks. */
+    interface RemainingInput {
+        /** Reads into an empty, direct buffer, which stays empty at the end of the input. */
+        void readInto(ByteBuf buffer) throws IOException;
+    }
 
     /** Returns the JDK NIO transport, which is available on all platforms. */
     static IoTransport nio() {
@@ -50,6 +62,7 @@ record IoTransport(
                 UnixDomainSocketAddress::of,
                 UnaryOperator.identity(),
                 channel -> channel.pipeline().addLast(new NioWritePoller()),
-                TcpKeepAlive.forNio());
+                TcpKeepAlive.forNio(),
+                channel -> Optional.empty());
     }
 }

@@ -8,8 +8,8 @@ import java.util.Queue;
  * and routing a message takes a few uncharged copies of it, which would otherwise add up with the
  * number of loops. All sizes are in bytes. Thread-safe.
  *
- * <p>This is a fair semaphore that never blocks. Bytes are held only for one task of an event loop,
- * so no peer can keep them. A message above the limit is processed alone.
+ * <p>This is a fair semaphore that never blocks. Event loops hold bytes only for one task, so no
+ * peer can keep them. A message above the limit is processed alone.
  */
 public final class LargeMessageLimiter {
     /** Messages up to this size are processed without asking. */
@@ -21,7 +21,7 @@ public final class LargeMessageLimiter {
 
     private record Waiter(int bytes, Runnable onAcquired) {}
 
-    LargeMessageLimiter(long limit) {
+    public LargeMessageLimiter(long limit) {
         this.limit = limit;
     }
 
@@ -35,7 +35,7 @@ public final class LargeMessageLimiter {
      *
      * @param onAcquired called on any thread; must only schedule the task that releases the bytes
      */
-    synchronized void acquire(int bytes, Runnable onAcquired) {
+    public synchronized void acquire(int bytes, Runnable onAcquired) {
         waiters.add(new Waiter(bytes, onAcquired));
         admitWaiters();
     }

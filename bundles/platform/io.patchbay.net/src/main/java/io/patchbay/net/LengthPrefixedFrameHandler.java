@@ -129,8 +129,7 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
         }
         int length = to - from;
         boolean hasHeader = length >= HEADER_BYTES && connection.isReading();
-        appendOrAbort(
-                data, from, length, hasHeader ? frameSize(header(data, from)) : Integer.MAX_VALUE);
+        appendOrAbort(data, from, length, hasHeader ? frameSize(header(data, from)) : length);
         hasBacklog = !connection.isReading();
         scheduleFrameTimeout();
     }
@@ -146,6 +145,17 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
     /** Appends input until the buffer reaches the given size or the input is exhausted. */
     private void fillBuffer(ByteBuf in, int frameSize) {
         append(in, Math.min(frameSize - bufferedBytes, in.readableBytes()), frameSize);
+    }
+
+    @Override
+    protected final int countBufferedFrames() {
+        int count = 0;
+        long end = 0;
+        while (end + HEADER_BYTES <= bufferedBytes) {
+            end += Math.max(HEADER_BYTES, frameSize(header(buffer, (int) end)));
+            count += end <= bufferedBytes ? 1 : 0;
+        }
+        return count;
     }
 
     private int frameSize(int header) {

@@ -1,5 +1,7 @@
 package io.patchbay.net;
 
+import static io.patchbay.support.concurrent.IncrementalTaskQueue.NO_REALM;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -14,12 +16,14 @@ import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -46,12 +50,6 @@ public abstract class NettyConnection implements SharingConnection {
     protected static final int MAX_HEADER_BYTES = 16;
 
     /**
-     * Is charged for connections that carry no session of this router, such as relay links and
-     * clients that are logging in.
-     */
-    private static final Uri NO_REALM = Uri.of("(none)");
-
-    /**
      * Reading pauses if pending output exceeds this size after a pong, until the output has
      * drained.
      */
@@ -59,6 +57,12 @@ public abstract class NettyConnection implements SharingConnection {
 
     /** The header of a pong, and what a channel counts for a queued buffer. */
     private static final int PONG_OVERHEAD_BYTES = 100;
+
+    /** The size of a read that may have to be buffered; see {@link #readLimit}. */
+    private static final int SMALL_READ_BYTES = 4 * 1024;
+
+    private static final int MAX_PROBING_READS = 2;
+    private static final int PROBING_READ_BYTES = 128;
 
     private static final int MIN_BATCH_BYTES = 512;
 
@@ -106,7 +110,13 @@ public abstract class NettyConnection implements SharingConnection {
     private boolean pausedByTransport;
     private boolean pausedByCongestion;
     private boolean pausedForTurn;
-    private boolean isReceivingLargeFrame;
+    private int partialFrameBytes;
+
+    /** Is set if the peer has closed its side while reading was paused. */
+    private IoTransport.@Nullable RemainingInput remainingInput;
+
+    private int probingReads;
+
     private boolean reading = true;
     private int readStateChanges;
     private boolean resumeScheduled;
@@ -269,7 +279,7 @@ public abstract class NettyConnection implements SharingConnection {
     public final void attach(ConnectionHandler newHandler) {
         handler = newHandler;
         channel.attr(KEY).set(this);
-        SharedReadBufferAllocator.attach(this);
+        ReadLimiter.attach(channel, this::readLimit);
     }
 
     /** Returns the channel's connection, or null before {@link #attach}. */
@@ -510,7 +520,7 @@ public abstract class NettyConnection implements SharingConnection {
             return false;
         }
         IncrementalTaskQueue tasks = loop.incrementalTasks();
-        if (isReading() && (!tasks.mayRunNow(realm) || tasks.isTurnOfOther(realm))) {
+        if (isReading() && !tasks.mayTakeTurn(realm)) {
             awaitTurn();
         }
         return tasks.beginTurn(realm);
@@ -523,41 +533,104 @@ public abstract class NettyConnection implements SharingConnection {
     final void onMessageProcessed() {
         IncrementalTaskQueue tasks = loop.incrementalTasks();
         // After a login, the messages behind it must not use the time of other logins.
-        if ((tasks.isTurnOver() || tasks.isTurnOfOther(realm)) && !pausedForTurn && takesTurns()) {
+        if (tasks.mustYield(realm) && !pausedForTurn && takesTurns()) {
             awaitTurn();
         }
     }
 
     /**
-     * Returns whether the next read should be small. What a short turn leaves of a read is
-     * buffered, which with many busy connections would exhaust the realm's memory for input. In the
-     * socket, it causes back-pressure instead.
+     * Returns the maximum size of the next read. What a short turn leaves of a read is buffered,
+     * which with many busy connections would exhaust the realm's memory for input. In the socket,
+     * it causes back-pressure instead.
      */
-    final boolean readsLittle() {
-        return !isReceivingLargeFrame
-                && isReading()
-                && loop.incrementalTasks().isNextTurnShort(realm);
+    private int readLimit() {
+        if (!channel.config().isAutoRead()) {
+            // Epoll reads a closed socket to its end even now.
+            if (remainingInput == null && mayDeliverAfterClose()) {
+                loop.remainingInput(channel).ifPresent(this::onPeerClosed);
+            }
+            if (remainingInput == null) {
+                return Integer.MAX_VALUE;
+            }
+            // A client that has sent little more than a closing frame need not wait for its end.
+            return probingReads++ < MAX_PROBING_READS ? PROBING_READ_BYTES : 0;
+        }
+        return turnReadLimit();
     }
 
-    final void setReceivingLargeFrame(boolean isReceiving) {
-        isReceivingLargeFrame = isReceiving;
+    private int turnReadLimit() {
+        if (closing || !loop.incrementalTasks().isNextTurnShort(realm)) {
+            return Integer.MAX_VALUE;
+        }
+        // TLS holds a record until it is complete, so reading a part of the next gains nothing.
+        int missing =
+                ChannelMemoryAccount.of(channel)
+                        .tls()
+                        .map(TlsMemoryHandler::missingBytes)
+                        .orElse(0);
+        return missing > 0 ? missing : Math.max(SMALL_READ_BYTES, partialFrameBytes);
+    }
+
+    /** Stops the output, because the peer would answer it with a reset. */
+    private void onPeerClosed(IoTransport.RemainingInput input) {
+        remainingInput = input;
+        flushLater(); // lifts the pauses that wait for the output to drain
+        FrameHandler frames = channel.pipeline().get(FrameHandler.class);
+        if (frames != null) {
+            frames.abortWhenStalled();
+        }
+    }
+
+    /** Reads until the connection is paused again, or closes it at the end of the input. */
+    private void readRemaining(IoTransport.RemainingInput input) {
+        while (reading && channel.isActive()) {
+            ByteBuf buffer =
+                    channel.alloc()
+                            .directBuffer(
+                                    Math.min(turnReadLimit(), SharedReadBufferAllocator.BYTES));
+            try {
+                input.readInto(buffer);
+            } catch (IOException e) {
+                channel.pipeline().fireExceptionCaught(e);
+            }
+            if (buffer.isReadable()) {
+                channel.pipeline().fireChannelRead(buffer).fireChannelReadComplete();
+            } else {
+                buffer.release();
+                channel.close();
+                return;
+            }
+        }
+    }
+
+    private boolean discardsOutput() {
+        return remainingInput != null || deferredDisconnect != null;
+    }
+
+    /** Returns whether the input waits for nothing but the realm's turn. */
+    final boolean awaitsOnlyTurn() {
+        return pausedForTurn && !isPausedByOthers();
+    }
+
+    /** Reports how much of an incomplete frame is buffered, which a read may double. */
+    final void setPartialFrameBytes(int bytes) {
+        partialFrameBytes = bytes;
     }
 
     private void awaitTurn() {
         pausedForTurn = true;
         updateReading();
-        loop.incrementalTasks().awaitTurn(realm, this::takeTurn);
+        Turn.resumeInput(loop.incrementalTasks(), realm, this::takeTurn);
     }
 
     /** Delivers the buffered input within the task, so that its time counts for the realm. */
-    private boolean takeTurn() {
+    private void takeTurn() {
         pausedForTurn = false;
         if (!closing) {
             resumeScheduled = true;
             updateReading();
             resume();
         }
-        return false;
     }
 
     @Override
@@ -647,7 +720,7 @@ public abstract class NettyConnection implements SharingConnection {
     /** Flushes the messages sent during this iteration. Called by {@link NettyLoop}. */
     final void flush() {
         flushScheduled = false;
-        if (deferredDisconnect != null) {
+        if (discardsOutput()) {
             discardOutput();
             onAllWritten();
         }
@@ -699,7 +772,7 @@ public abstract class NettyConnection implements SharingConnection {
     }
 
     private void write(ByteBuf out) {
-        if (deferredDisconnect != null) {
+        if (discardsOutput()) {
             out.release();
             return;
         }
@@ -810,10 +883,12 @@ public abstract class NettyConnection implements SharingConnection {
         boolean hasTurn = beginTurn();
         try {
             if (reading && (closing || drainBacklog()) && reading) {
-                if (deferredDisconnect == null) {
-                    channel.config().setAutoRead(true);
-                } else {
+                if (deferredDisconnect != null) {
                     completeDisconnect();
+                } else if (remainingInput != null) {
+                    readRemaining(remainingInput);
+                } else {
+                    channel.config().setAutoRead(true);
                 }
             }
         } catch (RuntimeException e) {

@@ -1,7 +1,8 @@
 package io.patchbay.net;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.EventLoop;
-import io.netty.channel.RecvByteBufAllocator;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
@@ -10,6 +11,7 @@ import io.patchbay.support.memory.MemoryPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,19 +27,25 @@ public final class NettyLoop implements EventLoopExecutor, IncrementalTaskQueue.
     private static final int MANY_CONNECTIONS = 256;
 
     private final EventLoop eventLoop;
+    private final IoTransport transport;
     private final int index;
     private final byte[] scratch = new byte[SCRATCH_BYTES];
     private final FrameBufferPool frameBuffers;
     private final LargeMessageLimiter largeMessages;
-    private final SharedReadBufferAllocator.SharedBuffer readBuffer =
-            new SharedReadBufferAllocator.SharedBuffer();
+    private final SharedReadBufferAllocator readBuffer = new SharedReadBufferAllocator();
     private final Runnable flush = this::flush;
     private final IncrementalTaskQueue incrementalTasks = new IncrementalTaskQueue(this);
     private List<NettyConnection> dirty = new ArrayList<>();
     private List<NettyConnection> flushing = new ArrayList<>();
 
-    NettyLoop(EventLoop eventLoop, int index, int loopCount, LargeMessageLimiter largeMessages) {
+    NettyLoop(
+            EventLoop eventLoop,
+            IoTransport transport,
+            int index,
+            int loopCount,
+            LargeMessageLimiter largeMessages) {
         this.eventLoop = eventLoop;
+        this.transport = transport;
         this.index = index;
         this.frameBuffers = new FrameBufferPool(MemoryPolicy.frameBufferBytes(loopCount));
         this.largeMessages = largeMessages;
@@ -99,12 +107,22 @@ public final class NettyLoop implements EventLoopExecutor, IncrementalTaskQueue.
     }
 
     /**
-     * Returns an allocator for one channel, which uses this loop's read buffer. Set it before the
-     * first read, and only if the first handler releases every buffer before {@code channelRead}
-     * returns. It is unsuitable for TLS and Netty's decoders, which retain buffers.
+     * Lets the {@link NettyConnection} of a channel limit its reads. Call it before the first read.
+     * Without TLS, the channel uses this loop's read buffer, so its first handler should release
+     * every buffer before {@code channelRead} returns.
      */
-    public RecvByteBufAllocator readBuffers() {
-        return new SharedReadBufferAllocator(readBuffer);
+    public void configureReads(Channel channel) {
+        ChannelConfig config = channel.config();
+        config.setRecvByteBufAllocator(
+                new ReadLimiter(
+                        NettyChannels.isSecure(channel)
+                                ? config.getRecvByteBufAllocator()
+                                : readBuffer));
+    }
+
+    /** See {@link IoTransport#remainingInput}. */
+    Optional<IoTransport.RemainingInput> remainingInput(Channel channel) {
+        return transport.remainingInput().apply(channel);
     }
 
     /**

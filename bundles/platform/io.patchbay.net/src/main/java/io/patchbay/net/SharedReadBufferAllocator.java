@@ -14,50 +14,21 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // Netty has no replacement for the deprecated type yet
 final class SharedReadBufferAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
-    private static final int BYTES = 64 * 1024;
-
-    /** The size of a read that may have to be buffered; see {@link NettyConnection#readsLittle}. */
-    static final int SMALL_READ_BYTES = 4 * 1024;
+    static final int BYTES = 64 * 1024;
 
     /** The number of reads before yielding to the loop's other connections. */
     private static final int MAX_READS_PER_ITERATION = 4;
 
-    private final SharedBuffer shared;
-    private @Nullable NettyConnection connection;
+    private @Nullable ByteBuf buffer;
 
-    /** The read buffer of one event loop. */
-    static final class SharedBuffer {
-        private @Nullable ByteBuf buffer;
-
-        void release() {
-            if (buffer != null) {
-                buffer.release();
-                buffer = null;
-            }
-        }
-
-        private ByteBuf acquire() {
-            ByteBuf free = buffer;
-            if (free == null || free.refCnt() > 1) {
-                release();
-                free = Unpooled.directBuffer(BYTES, BYTES);
-                buffer = free;
-            }
-            return free.clear().retain();
-        }
-    }
-
-    /** Creates the allocator of one channel. */
-    SharedReadBufferAllocator(SharedBuffer shared) {
+    SharedReadBufferAllocator() {
         super(MAX_READS_PER_ITERATION);
-        this.shared = shared;
     }
 
-    /** Lets a connection limit the reads of its channel, if that uses this kind of allocator. */
-    static void attach(NettyConnection connection) {
-        if (connection.channel().config().getRecvByteBufAllocator()
-                instanceof SharedReadBufferAllocator allocator) {
-            allocator.connection = connection;
+    void release() {
+        if (buffer != null) {
+            buffer.release();
+            buffer = null;
         }
     }
 
@@ -74,8 +45,13 @@ final class SharedReadBufferAllocator extends DefaultMaxMessagesRecvByteBufAlloc
 
         @Override
         public ByteBuf allocate(ByteBufAllocator ignored) {
-            boolean isSmall = connection != null && connection.readsLittle();
-            return isSmall ? shared.acquire().slice(0, SMALL_READ_BYTES).clear() : shared.acquire();
+            ByteBuf free = buffer;
+            if (free == null || free.refCnt() > 1) {
+                release();
+                free = Unpooled.directBuffer(BYTES, BYTES);
+                buffer = free;
+            }
+            return free.clear().retain();
         }
     }
 }

@@ -2,8 +2,8 @@ package io.patchbay.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.patchbay.support.memory.MemoryAccount;
@@ -20,7 +20,7 @@ import java.security.cert.X509Certificate;
  * charged to the realm's native budget. A partially received record, which the engine buffers, is
  * charged to the realm's input. Precedes the {@link SslHandler}. All sizes are in bytes.
  */
-final class TlsMemoryHandler extends ChannelInboundHandlerAdapter {
+final class TlsMemoryHandler extends ChannelDuplexHandler {
     /** The estimate for either provider until the peer has authenticated, and for the JDK's. */
     static final int HANDSHAKE_BYTES = 24 * 1024;
 
@@ -115,6 +115,19 @@ final class TlsMemoryHandler extends ChannelInboundHandlerAdapter {
             followRecords(in);
         }
         context.fireChannelRead(message);
+    }
+
+    /** Keeps the {@link SslHandler} of a paused connection from reading to complete a record. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (channel.config().isAutoRead() || NettyConnection.of(channel) == null) {
+            context.read();
+        }
+    }
+
+    /** Returns what is missing of the record that is being received, or 0. */
+    int missingBytes() {
+        return missingBytes;
     }
 
     private void followRecords(ByteBuf in) {

@@ -24,7 +24,7 @@ class NettyConnectionTest {
     private final List<String> calls = new ArrayList<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final NettyLoop loop =
-            new NettyLoop(channel.eventLoop(), 0, 1, new LargeMessageLimiter(0));
+            new NettyLoop(channel.eventLoop(), IoTransport.nio(), 0, 1, new LargeMessageLimiter(0));
     private final LengthPrefixedConnection connection = new LengthPrefixedConnection();
 
     @AfterEach
@@ -145,8 +145,9 @@ class NettyConnectionTest {
 
     @Test
     void sharesReadBufferWithinLoop() {
-        var firstHandle = loop.readBuffers().newHandle();
-        var secondHandle = loop.readBuffers().newHandle();
+        var allocator = new SharedReadBufferAllocator();
+        var firstHandle = allocator.newHandle();
+        var secondHandle = allocator.newHandle();
         ByteBuf first = firstHandle.allocate(channel.alloc());
         first.writeInt(7).release();
         ByteBuf second = secondHandle.allocate(channel.alloc());

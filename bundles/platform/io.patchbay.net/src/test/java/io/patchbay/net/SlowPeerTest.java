@@ -44,7 +44,7 @@ class SlowPeerTest {
                 }
             };
     private final NettyLoop loop =
-            new NettyLoop(channel.eventLoop(), 0, 1, new LargeMessageLimiter(0));
+            new NettyLoop(channel.eventLoop(), IoTransport.nio(), 0, 1, new LargeMessageLimiter(0));
     private final NettyConnection connection =
             new NettyConnection(
                     channel,
@@ -217,6 +217,11 @@ class SlowPeerTest {
                             @Override
                             protected void onFrameTimeout() {
                                 timedOut = true;
+                            }
+
+                            @Override
+                            protected int countBufferedFrames() {
+                                return 0;
                             }
                         });
         for (int i = 0; i < 60; i++) {

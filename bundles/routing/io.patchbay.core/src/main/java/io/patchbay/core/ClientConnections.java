@@ -74,7 +74,7 @@ final class ClientConnections implements ConnectionAcceptor {
             handlers.add(handler);
             return Optional.of(handler);
         } catch (RuntimeException | Error e) {
-            context.releaseLoop(connection.loop());
+            context.releaseLoop(state);
             PluginGuard.logFailure(
                     LOG, "Failed to create a codec; refusing the connection", serializer, e);
             return Optional.empty();
@@ -88,7 +88,7 @@ final class ClientConnections implements ConnectionAcceptor {
 
     private void onClosed(WampConnectionHandler handler) {
         handlers.remove(handler);
-        context.releaseLoop(handler.loop());
+        context.releaseLoop(handler.loopState());
     }
 
     int count() {
@@ -138,7 +138,9 @@ final class ClientConnections implements ConnectionAcceptor {
     void closeAll(Duration timeout) {
         shutDown(handler -> true, timeout);
         IncrementalTaskQueue.forEachOnItsLoop(
-                handlers.iterator(), WampConnectionHandler::loop, WampConnectionHandler::closed);
+                handlers.iterator(),
+                handler -> handler.loopState().controlExecutor(),
+                WampConnectionHandler::closed);
         await(handlers::isEmpty, timeout);
     }
 
@@ -152,7 +154,7 @@ final class ClientConnections implements ConnectionAcceptor {
         closing.removeIf(filter.negate());
         IncrementalTaskQueue.forEachOnItsLoop(
                 closing.iterator(),
-                WampConnectionHandler::loop,
+                handler -> handler.loopState().controlExecutor(),
                 handler -> handler.shutDown(WampError.SYSTEM_SHUTDOWN));
         // The sessions end in this order, so the timeout restarts for each batch.
         int batchSize = IncrementalTaskQueue.BATCH_SIZE;

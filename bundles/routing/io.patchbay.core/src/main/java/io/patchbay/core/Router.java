@@ -148,7 +148,7 @@ public final class Router {
         List<Serializer> formats = context.removeSerializer(serializer);
         connections.close(handler -> PluginGuard.unwrap(handler.format()) == serializer);
         for (LoopState state : context.loops().all()) {
-            state.loop().execute(() -> formats.forEach(state.codecs()::evict));
+            state.controlExecutor().execute(() -> formats.forEach(state.codecs()::evict));
         }
     }
 

@@ -118,8 +118,8 @@ final class RouterContext implements RouterHost {
     }
 
     @Override
-    public void releaseLoop(EventLoopExecutor loop) {
-        loops.release(loop);
+    public void releaseLoop(LoopState state) {
+        loops.release(state);
     }
 
     @Override

@@ -534,7 +534,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     }
 
     @Override
-    public void releaseLoop(EventLoopExecutor loop) {}
+    public void releaseLoop(LoopState state) {}
 
     @Override
     public Optional<ConnectionHandler> open(Connection connection, Serializer serializer) {

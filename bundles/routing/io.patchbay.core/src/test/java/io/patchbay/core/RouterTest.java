@@ -14,6 +14,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
@@ -866,7 +867,8 @@ class RouterTest {
         client.call("wamp.session.add_testament", "com.example.gone", List.of(), Map.of());
         client.next(Message.Result.class);
         // Stands for the channel to another node, which keeps the loop in use.
-        IncrementalTaskQueue turns = router.context().acquireLoop(loop).incrementalTasks();
+        LoopState state = router.context().acquireLoop(loop);
+        IncrementalTaskQueue turns = state.incrementalTasks();
         Uri realm = Uri.of(RouterKit.REALM);
         turns.runInTurn(realm, () -> loop.spend(Duration.ofSeconds(1)));
         loop.execute(client.connection()::disconnect);
@@ -883,7 +885,7 @@ class RouterTest {
 
         assertThat(stopping.isAlive()).isTrue();
         runLoopUntil(() -> !stopping.isAlive());
-        router.context().releaseLoop(loop);
+        router.context().releaseLoop(state);
     }
 
     @Test

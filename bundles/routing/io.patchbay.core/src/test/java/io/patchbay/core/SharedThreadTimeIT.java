@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.Parameter;
+import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Session;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.core.broker.EventLogFixture;
 import io.patchbay.core.meta.RoutingProcedures;
+import io.patchbay.support.concurrent.IncrementalTaskQueue;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
@@ -29,13 +34,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -67,6 +76,7 @@ class SharedThreadTimeIT {
 
     private static final int WARM_UP_RUNS = 2;
     private static final int MAX_RUNS = 10;
+    private static final int CONCURRENT_CALLS = 8;
 
     /**
      * The procedures that visit a whole collection, or a whole segment of an event log, in one
@@ -125,6 +135,32 @@ class SharedThreadTimeIT {
     @MethodSource("metaProcedures")
     void runsMetaProcedureInShortSteps(String procedure) {
         assertShortSteps(procedure, realm -> realm.prepareMetaCall(procedure));
+    }
+
+    /**
+     * Many small steps can add up, so a result that arrives later must wait for its realm's turn
+     * too.
+     */
+    @Order(Integer.MAX_VALUE)
+    @ParameterizedTest
+    @MethodSource("metaProcedures")
+    void sendsLateResultsInTheTurnOfTheirRealm(String procedure) {
+        small.refill();
+        Runnable call = small.prepareMetaCall(procedure);
+        small.kit.settle();
+        small.owner.received();
+        small.wasSentInTurn.clear();
+
+        for (int i = 0; i < CONCURRENT_CALLS; i++) {
+            call.run();
+        }
+        small.kit.advance(Duration.ofSeconds(1));
+        small.owner.received();
+
+        assertThat(small.wasSentInTurn).doesNotContain(false);
+        if (procedure.endsWith(".read")) {
+            assertThat(small.wasSentInTurn).as("the late results").isNotEmpty();
+        }
     }
 
     static Stream<String> managementProcedures() {
@@ -186,7 +222,7 @@ class SharedThreadTimeIT {
     private record Member(long session, InMemoryConnection connection) {}
 
     /** A realm in which the size of each collection is proportional to one number. */
-    private static final class FilledRealm {
+    private static final class FilledRealm implements ConnectionAcceptor {
         final RouterKit kit = new RouterKit();
         final int size;
         final EventLogFixture logs;
@@ -197,6 +233,12 @@ class SharedThreadTimeIT {
         /** The session with many subscriptions, registrations, calls and invocations. */
         TestClient owner;
 
+        /**
+         * For each message to the owner that is no immediate reply, whether it was sent in a turn.
+         */
+        final List<Boolean> wasSentInTurn = new ArrayList<>();
+
+        boolean isReceiving;
         long subscription;
         long registration;
         long nextName;
@@ -250,7 +292,8 @@ class SharedThreadTimeIT {
                 kit.untrack(member);
             }
             if (owner == null || disconnectIfEnded(owner.session(), owner.connection())) {
-                owner = kit.join();
+                owner = TestClient.connect(this, kit.loop(0), RouterKit.JSON);
+                owner.join(RouterKit.REALM);
                 for (int i = 0; i < size; i++) {
                     owner.subscribe("app.own." + i);
                     owner.register("app.own." + i);
@@ -260,6 +303,47 @@ class SharedThreadTimeIT {
                 }
                 owner.received();
             }
+        }
+
+        @Override
+        public Collection<Serializer> serializers() {
+            return kit.serializers();
+        }
+
+        @Override
+        public Optional<ConnectionHandler> open(Connection connection, Serializer serializer) {
+            return kit.open(observeTurns(connection), serializer).map(this::observeInput);
+        }
+
+        private Connection observeTurns(Connection connection) {
+            IncrementalTaskQueue turns = kit.state(0).incrementalTasks();
+            return proxy(
+                    Connection.class,
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("send") && !isReceiving) {
+                            wasSentInTurn.add(turns.mustYield(IncrementalTaskQueue.NO_REALM));
+                        }
+                        return method.invoke(connection, arguments);
+                    });
+        }
+
+        /** Unlike a socket, an in-memory connection does not take turns for its input. */
+        private ConnectionHandler observeInput(ConnectionHandler handler) {
+            return proxy(
+                    ConnectionHandler.class,
+                    (proxy, method, arguments) -> {
+                        isReceiving = true;
+                        try {
+                            return method.invoke(handler, arguments);
+                        } finally {
+                            isReceiving = false;
+                        }
+                    });
+        }
+
+        private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+            return type.cast(
+                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
         }
 
         private boolean disconnectIfEnded(long session, InMemoryConnection connection) {
@@ -450,6 +534,7 @@ class SharedThreadTimeIT {
 
         void close() {
             members.forEach(member -> member.connection.disconnect());
+            owner.connection().disconnect();
             logs.close();
             kit.close();
         }

@@ -31,6 +31,12 @@ public interface ConnectionHandler {
      */
     void shutDown(Uri reason);
 
+    /**
+     * Reports messages that the peer has sent, but that are discarded because the connection is
+     * aborted. The number is a lower bound.
+     */
+    default void onInputDiscarded(int messages) {}
+
     /** Called when the connection has closed. No calls follow. */
     void closed();
 }

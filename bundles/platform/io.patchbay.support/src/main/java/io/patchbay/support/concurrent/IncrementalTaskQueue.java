@@ -38,6 +38,9 @@ public final class IncrementalTaskQueue {
     /** The number of items that are processed per step. */
     public static final int BATCH_SIZE = 500;
 
+    /** Is charged for clients that are logging in, and for connections that carry no session. */
+    public static final Uri NO_REALM = Uri.of("(none)");
+
     /** The time after which the queue lets the event loop poll for I/O. */
     public static final long TIME_SLICE_NANOS = Duration.ofMillis(5).toNanos();
 
@@ -242,8 +245,17 @@ public final class IncrementalTaskQueue {
         return current != null && loop.nanoTime() - turnEnd >= 0;
     }
 
-    /** Returns whether the running turn or step is charged to another realm than the given one. */
-    public boolean isTurnOfOther(Uri realm) {
+    /** Like {@link #mayRunNow}, for work that must not be charged to another realm's turn. */
+    public boolean mayTakeTurn(Uri realm) {
+        return mayRunNow(realm) && !isTurnOfOther(realm);
+    }
+
+    /** Like {@link #isTurnOver}, for work whose realm may have changed, as after a login. */
+    public boolean mustYield(Uri realm) {
+        return isTurnOver() || isTurnOfOther(realm);
+    }
+
+    private boolean isTurnOfOther(Uri realm) {
         return current != null && !current.equals(realm);
     }
 
@@ -318,11 +330,17 @@ public final class IncrementalTaskQueue {
     }
 
     /**
-     * Like {@link #add}, for input or messages that wait for a turn. These get half of their
+     * Like {@link #add}, for the input or messages of a {@link Turn}. These get half of their
      * realm's time, so that its clients are still served while it has thousands of long tasks.
      */
-    public void awaitTurn(Uri realm, BooleanSupplier turn) {
-        others.of(realm).turns.add(turn);
+    void awaitTurn(Uri realm, Runnable turn) {
+        others.of(realm)
+                .turns
+                .add(
+                        () -> {
+                            turn.run();
+                            return false;
+                        });
         start();
     }
 

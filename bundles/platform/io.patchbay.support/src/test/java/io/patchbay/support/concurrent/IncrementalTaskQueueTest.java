@@ -159,7 +159,9 @@ class IncrementalTaskQueueTest {
         for (int i = 0; i < 5; i++) {
             slow.add(REALM, task("a", 1));
         }
-        slow.awaitTurn(REALM, task("t", 3));
+        for (int i = 0; i < 3; i++) {
+            slow.awaitTurn(REALM, () -> executed.add("t"));
+        }
 
         runAllSlices();
 

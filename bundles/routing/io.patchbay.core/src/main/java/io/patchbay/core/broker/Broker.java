@@ -204,13 +204,18 @@ public final class Broker {
         session.queue().catchUp();
         Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
         subscriber.isRelay = isRelay;
+        RetainedEventReplay replay = null;
+        if (getsRetained && policy.isEnabled(Feature.EVENT_RETENTION)) {
+            replay = new RetainedEventReplay(retained, subscriber);
+            subscriber.firstEpoch = existing == null ? replay.epoch : subscriber.firstEpoch;
+        }
         if (!Objects.equals(subscriber.shardKey, key)) {
             setShardKey(subscriber, key);
         }
         session.send(new Subscribed(message.request(), subscriber.subscription.id()));
         validator.trace().step(TraceStep.Kind.ANSWERED, "subscribed");
-        if (getsRetained && policy.isEnabled(Feature.EVENT_RETENTION)) {
-            replayRetained(subscriber);
+        if (replay != null) {
+            replay.start();
         }
     }
 
@@ -248,18 +253,6 @@ public final class Broker {
                     }
                 });
         subscriber.shardKey = key;
-    }
-
-    private void replayRetained(Subscriber subscriber) {
-        if (subscriber.subscription.match() == MatchPolicy.EXACT) {
-            RetainedEventReplay.deliverLatest(
-                    retained,
-                    subscriber.subscription.uri(),
-                    subscriber,
-                    subscriber.session.permissions().nameOwnedSince());
-        } else {
-            new RetainedEventReplay(retained, subscriber).start();
-        }
     }
 
     private Subscriber join(BrokerSession state, Uri topic, MatchPolicy match) {
@@ -442,6 +435,7 @@ public final class Broker {
             }
         }
         publication.isRetained = options.retain();
+        publication.epoch = retained.epoch();
         long time = 0;
         if (options.retain()) {
             time = precedence.ofPublished(message.topic(), session.context().clock());
@@ -579,7 +573,7 @@ public final class Broker {
                         validator.trace().step(TraceStep.Kind.ANSWERED, "published");
                     }
                 };
-        session.loopState().executeAfter(stored, respond);
+        session.loopState().executeAfter(session.realm(), stored, respond);
     }
 
     /** Builds the {@code EVENT.Details} common to all subscribers. */
@@ -614,10 +608,16 @@ public final class Broker {
             return;
         }
         retained.dropExpired(publication.publisher().loop().nanoTime(), policy.retention());
-        var event = publication.toRetainedEvent(publishedMicros, options, message);
-        if (!retained.retain(event, policy.retention())) {
-            counters.retainedEventsRejected.increment();
-        }
+        retained.runInEpoch(
+                epoch -> {
+                    if (publication.epoch != Publication.NO_EPOCH) {
+                        publication.epoch = epoch;
+                    }
+                    var event = publication.toRetainedEvent(publishedMicros, options, message);
+                    if (!retained.retain(event, policy.retention())) {
+                        counters.retainedEventsRejected.increment();
+                    }
+                });
     }
 
     /**
@@ -635,11 +635,13 @@ public final class Broker {
         publication.isQueued = isQueued;
         publication.trace = RequestTrace.ofForwarded(policy, message);
         publication.resourceKey = options.resourceKey();
+        boolean isDispatched = !message.options().bool(PublishOptions.RETAIN_ONLY, false);
+        publication.epoch = isDispatched ? retained.epoch() : Publication.NO_EPOCH;
         if (options.retain()) {
             long publishedMicros = message.options().integer(PublishOptions.PUBLISHED, 0);
             retain(counters, message, options, publishedMicros, publication);
         }
-        if (!message.options().bool(PublishOptions.RETAIN_ONLY, false)) {
+        if (isDispatched) {
             publication.fanOut(subscriptions);
             publication.traceIfUnmatched("no subscription on this node matches the topic");
         }

@@ -4,7 +4,6 @@ import io.patchbay.core.runtime.FanOutQueue;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.traffic.TraceStep;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -55,11 +54,7 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
         }
     }
 
-    void visit(LongConsumer visitor, Runnable onComplete) {
-        Uri realm =
-                isEmpty()
-                        ? RealmDirectory.MASTER
-                        : Objects.requireNonNull(subscribers[0]).session.realm();
+    void visit(Uri realm, LongConsumer visitor, Runnable onComplete) {
         // A copy, because a removal reorders the array between two batches.
         Stream<Subscriber> current =
                 Arrays.stream(Arrays.copyOf(subscribers, size)).filter(Objects::nonNull);
@@ -129,6 +124,9 @@ final class PerLoopSubscribers implements Iterable<FanOutQueue.Receiver> {
 
     /** Delivers an event to a subscriber that has caught up, if its shard key and filter match. */
     static void deliver(EncodedEvent event, Publication publication, Subscriber subscriber) {
+        if (publication.precedes(subscriber)) {
+            return;
+        }
         RouterSession session = subscriber.session;
         if (event.matchesShard(subscriber.shardKey) && isEligible(subscriber, publication)) {
             EncodedEvent delivered =

@@ -34,6 +34,9 @@ final class Publication implements Consumer<Subscription>, HeapSized {
     /** The estimated size of a queued event without its topic, options and payload. */
     private static final int QUEUED_EVENT_BYTES = 256;
 
+    /** The epoch of an event that is not ordered with the replays of retained events. */
+    static final long NO_EPOCH = -1;
+
     final long id;
     private final FlowControlled publisher;
     final SubscriberFilter filter;
@@ -53,6 +56,9 @@ final class Publication implements Consumer<Subscription>, HeapSized {
 
     /** Whether delivery is always queued, which preserves order across publishers. */
     boolean isQueued;
+
+    /** See {@link RetainedEvents#epoch}. */
+    long epoch = NO_EPOCH;
 
     /** Whether the publisher requested retention. */
     boolean isRetained;
@@ -234,13 +240,19 @@ final class Publication implements Consumer<Subscription>, HeapSized {
                         filter,
                         deadline,
                         options.retainMode(),
-                        RetainedEvent.encodedSizeOf(message));
+                        RetainedEvent.encodedSizeOf(message),
+                        epoch);
         return event.isTombstone() ? event.toTombstone() : event;
     }
 
     /** Encodes the event for the history. */
     byte[] toHistoryBody() {
         return new HistoryEvent(details, payload).encode(filter);
+    }
+
+    /** Returns whether the event precedes the retained events that a subscriber has asked for. */
+    boolean precedes(Subscriber subscriber) {
+        return epoch < subscriber.firstEpoch && epoch != NO_EPOCH;
     }
 
     /** Returns whether the session passes the subscriber filter. */

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
  * @param mode {@link RetainMode#CLEAR} for a tombstone; only an expiring event has a deadline in
  *     the future
  * @param bytes the estimated size
+ * @param epoch see {@link RetainedEvents#epoch}
  */
 record RetainedEvent(
         Uri topic,
@@ -35,7 +36,8 @@ record RetainedEvent(
         SubscriberFilter filter,
         long deadline,
         RetainMode mode,
-        long bytes)
+        long bytes,
+        long epoch)
         implements HeapSized {
     private static final long EVENT_OVERHEAD_BYTES = 256;
     private static final int INDEX_BYTES = 256;
@@ -79,7 +81,8 @@ record RetainedEvent(
                 filter,
                 deadline,
                 RetainMode.CLEAR,
-                size);
+                size,
+                epoch);
     }
 
     RetainedVersion version() {

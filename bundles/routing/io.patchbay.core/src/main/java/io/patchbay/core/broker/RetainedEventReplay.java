@@ -6,13 +6,17 @@ import io.patchbay.core.session.RequestTrace;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.UriPatterns;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 
 /**
- * Delivers retained events to a new pattern subscriber in batches, pausing while the client is
- * congested. Confined to the session's event loop.
+ * Delivers the retained events of the epochs before a subscription, which receives the later ones
+ * live. For a pattern, it works in batches and pauses while the client is congested. Confined to
+ * the session's event loop.
  */
 final class RetainedEventReplay {
     private static final int BATCH_SIZE = 1000;
@@ -20,7 +24,12 @@ final class RetainedEventReplay {
     private final RetainedEvents events;
     private final Subscriber subscriber;
     private final RouterSession session;
-    private final Iterator<Uri> topics;
+    final long epoch;
+
+    /** For an exact subscription, its events before a later one could replace them. */
+    private List<RetainedEvent> snapshot = List.of();
+
+    private Iterator<Uri> topics = Collections.emptyIterator();
 
     /**
      * Kept instead of the permissions, with which a paused replay would retain a replaced policy.
@@ -31,17 +40,27 @@ final class RetainedEventReplay {
         this.events = events;
         this.subscriber = subscriber;
         this.session = subscriber.session;
-        Subscription subscription = subscriber.subscription;
-        this.topics =
-                events.topicsStartingWith(
-                        UriPatterns.literalPrefix(subscription.uri(), subscription.match()));
+
         this.nameOwnedSince = session.permissions().nameOwnedSince();
+        this.epoch = events.beginEpoch(this::takeSnapshot);
+    }
+
+    private void takeSnapshot() {
+        if (subscriber.subscription.match() == MatchPolicy.EXACT) {
+            snapshot = select(subscriber.subscription.uri());
+        }
     }
 
     /** Starts the replay unless one is already running for the subscriber. */
     void start() {
-        if (!subscriber.isReplaying) {
+        Subscription subscription = subscriber.subscription;
+        if (subscription.match() == MatchPolicy.EXACT) {
+            snapshot.forEach(this::deliver);
+        } else if (!subscriber.isReplaying) {
             subscriber.isReplaying = true;
+            topics =
+                    events.topicsStartingWith(
+                            UriPatterns.literalPrefix(subscription.uri(), subscription.match()));
             session.memory().charge(sizeBytes());
             schedule();
         }
@@ -79,49 +98,46 @@ final class RetainedEventReplay {
     private void deliverIfMatching(Uri topic) {
         Subscription subscription = subscriber.subscription;
         if (subscription.match().matches(subscription.uri(), topic)) {
-            deliverLatest(events, topic, subscriber, nameOwnedSince);
+            select(topic).forEach(this::deliver);
         }
     }
 
-    /** Delivers the topic's latest retained event for which the session is eligible, if any. */
-    static void deliverLatest(
-            RetainedEvents events, Uri topic, Subscriber subscriber, long nameOwnedSince) {
+    /** Returns the latest event for which the session is eligible. A relay needs all audiences. */
+    private List<RetainedEvent> select(Uri topic) {
+        long now = session.loop().nanoTime();
         if (subscriber.isRelay) {
-            deliverToRelay(events, topic, subscriber);
-            return;
+            return events.all(topic).reversed().stream()
+                    .filter(
+                            event ->
+                                    !event.isExpired(now)
+                                            && RelayedEvent.isEligible(
+                                                    session, topic, event.filter()))
+                    .toList();
         }
-        RouterSession session = subscriber.session;
-        RetainedEvent latest = events.latest(topic, session, session.loop().nanoTime());
-        if (latest != null && !isForPredecessor(latest, session, nameOwnedSince)) {
-            var event =
-                    EncodedEvent.ofReplay(
-                            latest.toEvent(subscriber.subscription), events.encodings());
-            session.queue().deliver(event, session, RequestTrace.NONE);
+        RetainedEvent latest = events.latest(topic, session, now);
+        return latest == null || isForPredecessor(latest) ? List.of() : List.of(latest);
+    }
+
+    private void deliver(RetainedEvent event) {
+        if (event.epoch() < epoch) {
+            session.queue()
+                    .deliver(
+                            subscriber.isRelay
+                                    ? RelayedEvent.ofRetained(subscriber, event)
+                                    : EncodedEvent.ofReplay(
+                                            event.toEvent(subscriber.subscription),
+                                            events.encodings()),
+                            session,
+                            RequestTrace.NONE);
         }
     }
 
-    private static boolean isForPredecessor(
-            RetainedEvent event, RouterSession session, long nameOwnedSince) {
+    private boolean isForPredecessor(RetainedEvent event) {
         if (event.publishedMicros() / 1000 >= nameOwnedSince) {
             return false;
         }
         // The permissions of a suspended realm or a deleted user no longer know the account.
         AccountPermissions current = session.permissions();
         return current.nameOwnedSince() != nameOwnedSince || event.isForPredecessorOf(current);
-    }
-
-    /** A relay needs the events for all audiences. */
-    private static void deliverToRelay(RetainedEvents events, Uri topic, Subscriber subscriber) {
-        RouterSession relay = subscriber.session;
-        for (RetainedEvent event : events.all(topic).reversed()) {
-            if (!event.isExpired(relay.loop().nanoTime())
-                    && RelayedEvent.isEligible(relay, topic, event.filter())) {
-                relay.queue()
-                        .deliver(
-                                RelayedEvent.ofRetained(subscriber, event),
-                                relay,
-                                RequestTrace.NONE);
-            }
-        }
     }
 }

@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * The retained events of a realm: per topic, the latest unfiltered event and any newer filtered
@@ -46,6 +49,8 @@ final class RetainedEvents {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong digest = new AtomicLong();
+    private final ReadWriteLock epochLock = new ReentrantReadWriteLock();
+    private volatile long epoch;
     private final SharedEncodings encodings = new SharedEncodings();
     private final StorageAccount memory;
 
@@ -70,6 +75,35 @@ final class RetainedEvents {
     private static int compareAges(RetainedEvent first, RetainedEvent other) {
         int order = Long.compare(first.publishedMicros(), other.publishedMicros());
         return order == 0 ? Long.compare(first.publication(), other.publication()) : order;
+    }
+
+    /** Returns the number of replays that have begun, which orders them with the publications. */
+    long epoch() {
+        return epoch;
+    }
+
+    /**
+     * Returns a new epoch, after an action that sees all events of the earlier ones and no other.
+     */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // guarded by the lock
+    long beginEpoch(Runnable action) {
+        epochLock.writeLock().lock();
+        try {
+            action.run();
+            return ++epoch;
+        } finally {
+            epochLock.writeLock().unlock();
+        }
+    }
+
+    /** Keeps the current epoch from ending while an action retains an event of it. */
+    void runInEpoch(LongConsumer action) {
+        epochLock.readLock().lock();
+        try {
+            action.accept(epoch);
+        } finally {
+            epochLock.readLock().unlock();
+        }
     }
 
     int count() {

@@ -10,8 +10,12 @@ public final class Subscriber {
     final RouterSession session;
     final Subscription subscription;
     int index;
-    boolean isReplaying;
     boolean isRemoved;
+
+    /** The epoch from which events are delivered. Earlier ones may still wait for the loop. */
+    long firstEpoch;
+
+    boolean isReplaying;
 
     /** Whether the subscriber receives the routing options of events. */
     boolean isRelay;

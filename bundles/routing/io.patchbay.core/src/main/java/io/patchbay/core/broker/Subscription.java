@@ -5,6 +5,7 @@ import io.patchbay.core.remote.RegistryEntry;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.runtime.CopyOnWriteArrays;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -113,21 +114,25 @@ public final class Subscription extends RegistryEntry {
      * Visits the local subscribers on their own event loops, one event loop at a time.
      *
      * @param visitor receives each session ID
-     * @param onComplete runs afterwards on the calling event loop
+     * @param onComplete runs afterwards on the caller's event loop
      */
-    public void visit(LoopState loopState, LongConsumer visitor, Runnable onComplete) {
-        visit(groups, 0, visitor, () -> loopState.loop().execute(onComplete));
+    public void visit(RouterSession caller, LongConsumer visitor, Runnable onComplete) {
+        visit(caller.realm(), groups, 0, visitor, () -> caller.execute(onComplete));
     }
 
     private static void visit(
-            PerLoopSubscribers[] groups, int next, LongConsumer visitor, Runnable onComplete) {
+            Uri realm,
+            PerLoopSubscribers[] groups,
+            int next,
+            LongConsumer visitor,
+            Runnable onComplete) {
         if (next == groups.length) {
             onComplete.run();
             return;
         }
         PerLoopSubscribers group = groups[next];
-        Runnable visitRemaining = () -> visit(groups, next + 1, visitor, onComplete);
-        group.loopState.loop().execute(() -> group.visit(visitor, visitRemaining));
+        Runnable visitRemaining = () -> visit(realm, groups, next + 1, visitor, onComplete);
+        group.loopState.execute(realm, () -> group.visit(realm, visitor, visitRemaining));
     }
 
     /** Returns the internal array, which must not be modified. */

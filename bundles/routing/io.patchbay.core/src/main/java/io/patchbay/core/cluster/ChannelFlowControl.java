@@ -3,9 +3,11 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.core.session.RouterSession;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -20,6 +22,7 @@ final class ChannelFlowControl {
     private final List<RouterSession> paused = new ArrayList<>();
     private final Set<RouterSession> congestedSessions = new HashSet<>();
     private final List<Runnable> drainTasks = new ArrayList<>();
+    private final Queue<Runnable> waitingAnswers = new ArrayDeque<>(0);
     private int pauseCount;
 
     /** Whether the pauses that the peer has requested are out of effect. */
@@ -52,6 +55,18 @@ final class ChannelFlowControl {
             drainTasks.add(task);
         } else {
             task.run();
+        }
+    }
+
+    /** Defers the sending of an answer until the channel has room, or has closed. */
+    void deferAnswer(Runnable send) {
+        waitingAnswers.add(send);
+    }
+
+    /** Sends the deferred answers that fit. A closed channel takes and discards all of them. */
+    void sendAnswers() {
+        while (!waitingAnswers.isEmpty() && !isCongested()) {
+            waitingAnswers.remove().run();
         }
     }
 

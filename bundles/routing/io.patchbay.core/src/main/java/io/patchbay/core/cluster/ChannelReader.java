@@ -260,10 +260,9 @@ final class ChannelReader {
     }
 
     private void handleQuery(Realm realm, long session, Message.Call query) {
+        long request = query.request();
         Consumer<Message.ToClient> reply =
-                response ->
-                        channel.writer.send(
-                                FrameType.QUERY_RESULT, realm.clusterName(), session, response);
+                response -> channel.answer(realm, session, request, response);
         var client = ClientInfo.inProcess(session, NODE_IDENTITY, channel.connection.info());
         SessionContext context = channel.protocol.host;
         var output = new SurrogateSession(reply);

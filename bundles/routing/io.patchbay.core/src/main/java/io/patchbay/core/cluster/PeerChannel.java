@@ -11,8 +11,11 @@ import io.patchbay.core.session.SessionMemory;
 import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ResumableChannelHandler;
 import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.support.memory.MemoryAccount;
+import io.patchbay.support.memory.MemoryBudget.Use;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,9 @@ import java.util.function.Consumer;
  */
 final class PeerChannel implements ResumableChannelHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
+
+    /** An answer up to this size takes less memory on the channel than while it waits. */
+    private static final int SMALL_ANSWER_BYTES = 1024;
 
     final RoutingProtocol protocol;
     final PeerNode peerNode;
@@ -59,12 +65,13 @@ final class PeerChannel implements ResumableChannelHandler {
     private final class AnnouncedCaller {
         final Realm realm;
         final RouterSession caller;
-        final Runnable closeListener = () -> loop().execute(this::withdraw);
+        final Runnable closeListener;
         long forwardedCalls;
 
         AnnouncedCaller(Realm realm, RouterSession caller) {
             this.realm = realm;
             this.caller = caller;
+            this.closeListener = () -> loopState.execute(realm.uri(), this::withdraw);
         }
 
         void withdraw() {
@@ -94,7 +101,7 @@ final class PeerChannel implements ResumableChannelHandler {
                         .memory()
                         .internal()
                         .openUnsheddable("the channel to node " + peerNode.node());
-        this.queueMemory = new SessionMemory(account, loopState.loop(), connection::pendingBytes);
+        this.queueMemory = new SessionMemory(account, loop(), connection::pendingBytes);
         var symbols = new SymbolTable();
         this.reader = new ChannelReader(this, symbols);
         this.writer = new ChannelWriter(connection, loopState, symbols);
@@ -103,8 +110,9 @@ final class PeerChannel implements ResumableChannelHandler {
         this.pendingQueries = new PendingNodeQueries(writer, loop());
     }
 
+    /** Returns the executor of the link's own work, which never waits for a realm. */
     EventLoopExecutor loop() {
-        return loopState.loop();
+        return loopState.controlExecutor();
     }
 
     /**
@@ -219,6 +227,37 @@ final class PeerChannel implements ResumableChannelHandler {
         }
     }
 
+    /**
+     * Answers a query of the peer. A small query can have a large answer, so on a congested channel
+     * the answer waits at the expense of its realm, or is replaced by an error.
+     */
+    void answer(Realm realm, long session, long request, Message.ToClient response) {
+        long bytes = flow.isCongested() || isSuspended ? response.heapSize() : 0;
+        MemoryAccount account =
+                bytes > SMALL_ANSWER_BYTES ? peerNode.remoteRealm(realm).answerMemory : null;
+        if (account == null) {
+            sendAnswer(realm, session, response);
+        } else if (account.tryReserve(bytes, Use.TRAFFIC)) {
+            Message detached = response.detach();
+            flow.deferAnswer(
+                    () -> {
+                        account.adjust(-bytes);
+                        sendAnswer(realm, session, detached);
+                    });
+        } else {
+            sendAnswer(
+                    realm,
+                    session,
+                    Message.Error.of(
+                            Message.CALL, request, WampError.UNAVAILABLE, SessionMemory.EXHAUSTED));
+        }
+    }
+
+    private void sendAnswer(Realm realm, long session, Message response) {
+        writer.send(FrameType.QUERY_RESULT, realm.clusterName(), session, response);
+        queueMemory.onQueued();
+    }
+
     void onSyncComplete(long completedRequests) {
         recovery.discardSavedRoutes(); // in case the peer has skipped ROUTES_SAVED
         advertiser.onSyncComplete(completedRequests);
@@ -248,6 +287,7 @@ final class PeerChannel implements ResumableChannelHandler {
     public void resumed() {
         isSuspended = false;
         flow.setPausesLifted(false);
+        flow.sendAnswers();
         advertiser.acknowledgements.onResumed();
         peerNode.onChannelResumed();
     }
@@ -277,7 +317,7 @@ final class PeerChannel implements ResumableChannelHandler {
 
     /** Closes this channel because another channel to the same peer was lost. Thread-safe. */
     void close() {
-        loopState.loop().execute(() -> connection.close(CloseReason.GOING_AWAY));
+        loop().execute(() -> connection.close(CloseReason.GOING_AWAY));
     }
 
     @Override
@@ -287,6 +327,10 @@ final class PeerChannel implements ResumableChannelHandler {
 
     @Override
     public void drained() {
+        // While suspended, the answers would fill the replay buffer, which all realms share.
+        if (!isSuspended) {
+            flow.sendAnswers();
+        }
         flow.drained();
     }
 
@@ -308,9 +352,10 @@ final class PeerChannel implements ResumableChannelHandler {
         reader.close();
         removeCloseListeners();
         flow.setPausesLifted(true);
+        flow.sendAnswers();
         queueMemory.discard();
         pendingQueries.failAll();
-        protocol.onChannelClosed(peerNode, loopState.loop());
+        protocol.onChannelClosed(peerNode, loopState);
     }
 
     private void removeCloseListeners() {

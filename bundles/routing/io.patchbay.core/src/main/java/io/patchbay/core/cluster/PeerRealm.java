@@ -29,6 +29,9 @@ final class PeerRealm implements RemoteDealer {
     /** Callers are paused while the unanswered queries of the realm exceed this. */
     private static final int MAX_UNANSWERED_BYTES = 1 << 20;
 
+    /** Is charged for the answers to the peer's queries that wait for room on a channel. */
+    final MemoryAccount answerMemory;
+
     private final PeerNode peerNode;
     private final Realm realm;
     private final MemoryAccount queryMemory;
@@ -59,6 +62,7 @@ final class PeerRealm implements RemoteDealer {
         this.peerNode = peerNode;
         this.realm = realm;
         this.queryMemory = realm.policy().memory().openUnsheddable("the queries to a node");
+        this.answerMemory = realm.policy().memory().openUnsheddable("the answers to a node");
         this.proxies = new PeerForwardingSession[peerNode.channelCount()];
         this.routes = newRoutes();
     }
@@ -190,7 +194,10 @@ final class PeerRealm implements RemoteDealer {
     void purgeRoutes(LoopState loopState) {
         realm.broker()
                 .missedEvents()
-                .remember(node(), routes.subscriptions(), loopState.loop().nanoTime());
+                .remember(
+                        node(),
+                        routes.subscriptions(),
+                        loopState.executorOf(realm.uri()).nanoTime());
         realm.removeAdvertisingRealm(this);
         routes.registrations().releaseMemory();
         discardReplacement();
@@ -289,7 +296,7 @@ final class PeerRealm implements RemoteDealer {
         closed = true;
         for (PeerForwardingSession proxy : proxies) {
             if (proxy != null) {
-                proxy.session.loop().execute(proxy::close);
+                proxy.channel.loop().execute(proxy::close);
             }
         }
     }
@@ -366,8 +373,8 @@ final class PeerRealm implements RemoteDealer {
         if (channel == null || !peerNode.isReady()) {
             callback.accept(null);
         } else {
-            channel.loop()
-                    .execute(() -> channel.query(realm, Ids.random(), request, true, callback));
+            channel.loopState.execute(
+                    realm.uri(), () -> channel.query(realm, Ids.random(), request, true, callback));
         }
     }
 }

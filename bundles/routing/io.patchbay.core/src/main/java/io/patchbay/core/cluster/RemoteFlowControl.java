@@ -43,10 +43,10 @@ record RemoteFlowControl(PeerChannel channel, Realm localRealm, long session)
 
     @Override
     public void pause() {
-        if (loop().inLoop()) {
+        if (channel.loop().inLoop()) {
             channel.remoteSenders.pause(this);
         } else {
-            loop().execute(this::pause);
+            channel.loop().execute(this::pause);
         }
     }
 

@@ -4,7 +4,9 @@ import io.patchbay.core.broker.Broker;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.HandOffMemory;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.wamp.Message.Publish;
+import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -54,7 +56,7 @@ final class RemoteSenders {
     void resume(RemoteFlowControl sender) {
         PausedSender state = Objects.requireNonNull(paused.get(sender));
         state.pauses--;
-        state.proceed();
+        state.runLater();
     }
 
     /** Returns whether events keep their order across publishers, as meta events must. */
@@ -93,7 +95,7 @@ final class RemoteSenders {
         if (!publisher.equals(sender.handle)) {
             pause(publisher);
         }
-        sender.proceed();
+        sender.runLater();
     }
 
     /**
@@ -138,14 +140,15 @@ final class RemoteSenders {
                 && channel.protocol.peerNodes.hasSuccessor(channel.peerNode);
     }
 
-    private final class PausedSender {
+    private final class PausedSender extends Turn {
         private final RemoteFlowControl handle;
         private final HandOffMemory memory;
         private final Queue<WaitingEvent> events = new ArrayDeque<>(0);
         private int pauses;
-        private boolean awaitsTurn;
+        private boolean isRetryScheduled;
 
         PausedSender(RemoteFlowControl handle) {
+            super(turns);
             this.handle = handle;
             this.memory = handle.handOffMemory();
             send(FrameType.PAUSE);
@@ -155,41 +158,38 @@ final class RemoteSenders {
             channel.writer.sendControl(frameType, handle.localRealm(), handle.session());
         }
 
-        /** Requests a turn for the events, or resumes the sender if nothing holds it back. */
-        void proceed() {
-            if (awaitsTurn || pauses > 0) {
+        @Override
+        protected Uri realm() {
+            return handle.realm();
+        }
+
+        @Override
+        protected boolean hasWork() {
+            return pauses == 0 && !events.isEmpty() && !memory.isBacklogged();
+        }
+
+        /** Resumes the sender if nothing holds it back, or waits for the backlog to shrink. */
+        @Override
+        protected void onIdle() {
+            if (pauses > 0 || isRetryScheduled) {
                 return;
             }
             if (events.isEmpty()) {
                 paused.remove(handle);
                 send(FrameType.RESUME);
-                return;
-            }
-            awaitsTurn = true;
-            if (memory.isBacklogged()) {
-                channel.loop().schedule(this::endTurn, BACKLOG_RETRY_DELAY);
             } else {
-                turns.awaitTurn(handle.realm(), this::takeTurn);
+                isRetryScheduled = true;
+                channel.loop().schedule(this::retry, BACKLOG_RETRY_DELAY);
             }
         }
 
-        private boolean takeTurn() {
-            while (pauses == 0
-                    && !events.isEmpty()
-                    && !memory.isBacklogged()
-                    && !turns.isTurnOver()) {
-                dispatchNext();
-            }
-            endTurn();
-            return false;
+        private void retry() {
+            isRetryScheduled = false;
+            runLater();
         }
 
-        private void endTurn() {
-            awaitsTurn = false;
-            proceed();
-        }
-
-        private void dispatchNext() {
+        @Override
+        protected boolean runNext() {
             WaitingEvent event = events.remove();
             memory.releaseEvent(event.bytes);
             RemoteFlowControl publisher = handle.withSession(event.publisher);
@@ -201,6 +201,7 @@ final class RemoteSenders {
             if (!publisher.equals(handle)) {
                 resume(publisher);
             }
+            return true;
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
@@ -90,7 +89,7 @@ public final class RoutingProtocol implements ClusterProtocol {
         return channel;
     }
 
-    void onChannelClosed(PeerNode peer, EventLoopExecutor loop) {
+    void onChannelClosed(PeerNode peer, LoopState loop) {
         synchronized (this) {
             peers.remove(peer.node(), peer);
         }

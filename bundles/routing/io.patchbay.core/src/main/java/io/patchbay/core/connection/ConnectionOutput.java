@@ -158,7 +158,7 @@ final class ConnectionOutput implements SessionOutput {
         }
         if (!hasFailed) {
             hasFailed = true;
-            loopState.loop().execute(() -> handler.onInternalError(failure));
+            handler.loop().execute(() -> handler.onInternalError(failure));
         }
         return false;
     }

@@ -124,7 +124,11 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     @Override
     public EventLoopExecutor loop() {
-        return loopState.loop();
+        return loopState.loginExecutor();
+    }
+
+    public LoopState loopState() {
+        return loopState;
     }
 
     @Override
@@ -517,6 +521,13 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     @Override
+    public void onInputDiscarded(int messages) {
+        if (member != null) {
+            context.counters().eventsDropped.add(messages);
+        }
+    }
+
+    @Override
     public void closed() {
         if (member != null) {
             member.flush();
@@ -561,7 +572,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     private void setDeadline(Duration delay, Runnable task) {
         cancelDeadline();
-        deadline = loopState.loop().schedule(task, delay);
+        deadline = loop().schedule(task, delay);
     }
 
     private void cancelDeadline() {

@@ -39,7 +39,14 @@ final class CallTimeout extends TimerWheel.Deadline {
 
     @Override
     protected void expire() {
-        call.caller.counters().callsTimedOut.increment();
-        CallerSide.abort(call, WampError.TIMEOUT, "the call timed out after " + millis + " ms");
+        call.caller.loopState().runOrQueue(call.caller.realm(), this::abort);
+    }
+
+    /** A result that was queued before may have ended the call, or restarted the timer. */
+    private void abort() {
+        if (!isSet() && call.callerState.calls().isOpen(call)) {
+            call.caller.counters().callsTimedOut.increment();
+            CallerSide.abort(call, WampError.TIMEOUT, "the call timed out after " + millis + " ms");
+        }
     }
 }

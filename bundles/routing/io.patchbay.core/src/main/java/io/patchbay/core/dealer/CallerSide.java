@@ -227,12 +227,29 @@ final class CallerSide {
             call.declinedBy(failedCallee);
         }
         Callee alternative = call.isPinned ? null : findAlternative(call, failedCallee);
-        if (alternative == null) {
+        if (alternative == null
+                && error.equals(WampError.NO_SUCH_PROCEDURE)
+                && hasOtherCallee(call, failedCallee)) {
+            reject(
+                    call,
+                    payload,
+                    WampError.UNAVAILABLE,
+                    "the callee has left, and another one cannot take the call in its order");
+        } else if (alternative == null) {
             reject(call, payload, error, text);
         } else {
             call.callee = alternative;
             schedule(call, payload);
         }
+    }
+
+    /** The peers that a speculative registration lists need not have the procedure. */
+    private static boolean hasOtherCallee(PendingCall call, Callee failedCallee) {
+        Registration registration = failedCallee.registration();
+        return registration.speculation() == null
+                && registration.selectAlternative(
+                                failedCallee, call.caller, call.options, any -> true)
+                        != null;
     }
 
     /** Passes on a call that was offered to a peer without a matching registration. */

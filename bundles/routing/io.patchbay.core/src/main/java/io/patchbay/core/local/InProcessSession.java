@@ -35,7 +35,7 @@ abstract class InProcessSession implements Session, SessionOutput {
      * ended.
      */
     void releaseLoop() {
-        host.releaseLoop(session.loop());
+        host.releaseLoop(session.loopState());
     }
 
     /** Passes a message to the router, within the limit that the codec applies to other clients. */

@@ -366,7 +366,7 @@ final class PresenceAccess {
         LoopState loop = call.caller().loopState();
         page.whenCompleteAsync(
                 (result, failure) -> loop.incrementalTasks().add(realm.uri(), respond),
-                loop.loop());
+                call.caller().loop());
         return page;
     }
 

@@ -46,6 +46,7 @@ final class PresenceHost implements PresenceContext {
     final MemoryAccount memory;
 
     private final Realm realm;
+    private final EventLoopExecutor loop;
     private final IncrementalTaskQueue tasks;
     private final Set<CompletableFuture<Dict>> reads = ConcurrentHashMap.newKeySet();
 
@@ -57,6 +58,7 @@ final class PresenceHost implements PresenceContext {
     PresenceHost(Realm realm, PresenceBinding binding) {
         this.realm = realm;
         this.binding = binding;
+        this.loop = binding.loopState().executorOf(realm.uri());
         this.tasks = binding.loopState().incrementalTasks();
         this.memory = realm.policy().memory().openUnsheddable("the member lists of presence");
         this.presence = binding.service().open(this);
@@ -99,7 +101,7 @@ final class PresenceHost implements PresenceContext {
 
     /** Like {@link #execute}, for a task that also runs after this host has closed. */
     void post(Runnable task) {
-        EventLoopExecutor loop = binding.loopState().loop();
+
         if (loop.inLoop()) {
             enqueue(task);
         } else {
@@ -134,7 +136,7 @@ final class PresenceHost implements PresenceContext {
                     timers.remove(key);
                     execute(task);
                 };
-        EventLoopExecutor.Timer timer = binding.loopState().loop().schedule(onDue, delay);
+        EventLoopExecutor.Timer timer = loop.schedule(onDue, delay);
         timers.put(key, timer);
         return () -> {
             timers.remove(key);

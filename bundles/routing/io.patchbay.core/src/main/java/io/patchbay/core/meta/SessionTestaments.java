@@ -162,7 +162,10 @@ final class SessionTestaments {
                                 .map(Outcome::stored)
                                 .toArray(CompletableFuture<?>[]::new));
         session.loopState()
-                .executeAfter(stored, () -> onComplete.accept(encodeForBackup(outcomes)));
+                .executeAfter(
+                        session.realm(),
+                        stored,
+                        () -> onComplete.accept(encodeForBackup(outcomes)));
     }
 
     private CompletableFuture<Void> publish(Publish message) {

@@ -100,7 +100,7 @@ final class SubscriptionProcedures extends RegistryProcedures<Subscription> {
         }
         Runnable resume = call.caller().suspend();
         subscription.visit(
-                call.caller().loopState(),
+                call.caller(),
                 collector::offer,
                 () -> {
                     resume.run();

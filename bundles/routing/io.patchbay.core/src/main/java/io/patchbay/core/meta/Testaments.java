@@ -100,14 +100,9 @@ final class Testaments {
                     bySession.values().iterator(),
                     Replica::loop,
                     replica -> {
-                        RouterSession session = replica.testaments.session;
-                        Runnable removal =
-                                () -> {
-                                    if (bySession.remove(session.id(), replica)) {
-                                        action.accept(replica);
-                                    }
-                                };
-                        session.loopState().runOrQueue(session.realm(), removal);
+                        if (bySession.remove(replica.testaments.session.id(), replica)) {
+                            action.accept(replica);
+                        }
                     });
         }
     }

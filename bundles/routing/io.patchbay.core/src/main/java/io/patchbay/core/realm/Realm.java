@@ -2,6 +2,7 @@ package io.patchbay.core.realm;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.dealer.Dealer;
@@ -212,7 +213,13 @@ public final class Realm implements RealmPeers {
     /** Applies an action to each session on its event loop, incrementally. */
     private void forEachSession(Consumer<RealmSession> action) {
         IncrementalTaskQueue.forEachOnItsLoop(
-                sessions.values().iterator(), member -> member.session().loop(), action);
+                sessions.values().iterator(),
+                member -> controlExecutorOf(member.session()),
+                action);
+    }
+
+    private static EventLoopExecutor controlExecutorOf(RouterSession session) {
+        return session.loopState().controlExecutor();
     }
 
     /** Returns whether the realm is waiting for a realm directory. */
@@ -230,7 +237,7 @@ public final class Realm implements RealmPeers {
             changedUsers.add(username);
             if (isScanningForUsers.compareAndSet(false, true)) {
                 LoopState scanner = anySession.getValue().session().loopState();
-                scanner.loop().execute(() -> scanForChangedUsers(scanner));
+                scanner.controlExecutor().execute(() -> scanForChangedUsers(scanner));
             }
         }
     }
@@ -243,8 +250,7 @@ public final class Realm implements RealmPeers {
                     Identity identity = member.session().identity();
                     if (identity.authprovider().equals(Identity.REALM_USER)
                             && changed.contains(identity.authid())) {
-                        member.session()
-                                .loop()
+                        controlExecutorOf(member.session())
                                 .execute(() -> ReauthorizationTask.request(member, true));
                     }
                 };
@@ -297,7 +303,7 @@ public final class Realm implements RealmPeers {
                         .toList();
         IncrementalTaskQueue.forEachOnItsLoop(
                 matching.iterator(),
-                RouterSession::loop,
+                Realm::controlExecutorOf,
                 session -> session.shutDownOnLoop(reason, details));
         return matching.size();
     }

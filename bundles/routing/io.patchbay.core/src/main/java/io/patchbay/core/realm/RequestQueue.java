@@ -2,8 +2,9 @@ package io.patchbay.core.realm;
 
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Uri;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  * Queues a session's messages in order while one of them waits for its authorization or for other
  * nodes, and pauses reading if the queue grows large. Confined to the session's event loop.
  */
-final class RequestQueue {
+final class RequestQueue extends Turn {
     /** The number of queued messages at which reading is paused. */
     private static final int PAUSE_THRESHOLD = 1000;
 
@@ -33,17 +34,19 @@ final class RequestQueue {
     /** The bytes added since the queue was last empty. */
     private long bytes;
 
-    private boolean isWaiting;
-    private boolean awaitsTurn;
+    private boolean isSuspended;
+    private boolean isHandling;
     private boolean isPaused;
 
     RequestQueue(RouterSession session) {
+        super(session.loopState().incrementalTasks());
         this.session = session;
         this.output = session.output();
     }
 
+    /** Returns whether a new message must be queued behind others. */
     boolean isWaiting() {
-        return isWaiting;
+        return isSuspended || (!isHandling && !tasks.isEmpty());
     }
 
     /**
@@ -52,14 +55,18 @@ final class RequestQueue {
      */
     void await(CompletionStage<?> stage, Message message, Consumer<Message> handler) {
         Message detached = message.detach();
-        isWaiting = true;
+        isSuspended = true;
         tasks.addFirst(charged(detached.heapSize(), () -> handler.accept(detached)));
         // The stage keeps the session and its identity reachable, even if the session ends.
         Runnable release = session.memory().account().retain();
         stage.whenComplete(
                 (result, failure) -> {
                     release.run();
-                    session.execute(this::drain);
+                    session.execute(
+                            () -> {
+                                isSuspended = false;
+                                run();
+                            });
                 });
     }
 
@@ -97,27 +104,36 @@ final class RequestQueue {
         };
     }
 
-    /** Ends the wait, and runs the tasks until one of them waits again or the turn is over. */
-    void drain() {
-        isWaiting = false;
-        awaitsTurn = false;
-        long start = session.loop().nanoTime();
-        while (!isWaiting && session.isOpen() && !tasks.isEmpty()) {
-            if (session.loop().nanoTime() - start > IncrementalTaskQueue.TIME_SLICE_NANOS) {
-                awaitTurn();
-                return;
-            }
-            try {
-                tasks.removeFirst().run();
-            } catch (RuntimeException e) {
-                output.failed(e);
-            }
+    @Override
+    protected Uri realm() {
+        return session.realm();
+    }
+
+    @Override
+    protected boolean hasWork() {
+        return !isSuspended && session.isOpen() && !tasks.isEmpty();
+    }
+
+    @Override
+    protected boolean runNext() {
+        boolean wasHandling = isHandling;
+        isHandling = true;
+        try {
+            tasks.removeFirst().run();
+        } catch (RuntimeException e) {
+            output.failed(e);
+        } finally {
+            isHandling = wasHandling;
         }
+        return true;
+    }
+
+    @Override
+    protected void onIdle() {
         if (!session.isOpen()) {
             tasks.clear();
         }
         if (tasks.isEmpty()) {
-
             bytes = 0;
             if (isPaused) {
                 isPaused = false;
@@ -126,26 +142,18 @@ final class RequestQueue {
         }
     }
 
-    private void awaitTurn() {
-        isWaiting = true;
-        awaitsTurn = true;
-        Runnable release = session.memory().account().retain();
-        session.loopState()
-                .incrementalTasks()
-                .awaitTurn(
-                        session.realm(),
-                        () -> {
-                            release.run();
-                            if (awaitsTurn) {
-                                drain();
-                            }
-                            return false;
-                        });
-    }
-
     /** Returns whether the tasks wait only for the next turn of the session's realm. */
     boolean awaitsTurn() {
-        return awaitsTurn;
+        return !isHandling && hasWork();
+    }
+
+    /** Ends the wait, and runs the tasks without a turn until one of them waits again. */
+    void drain() {
+        isSuspended = false;
+        while (hasWork()) {
+            runNext();
+        }
+        runLater();
     }
 
     /** Discards the tasks of a session that has ended, without waiting for the authorizer. */

@@ -2,7 +2,7 @@ package io.patchbay.core.runtime;
 
 import static io.patchbay.support.concurrent.IncrementalTaskQueue.BATCH_SIZE;
 
-import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Uri;
 
@@ -70,7 +70,7 @@ public final class FanOutQueue {
 
     private final LoopState loopState;
 
-    /** The realms that have a task in the {@link IncrementalTaskQueue}. */
+    /** The realms that have queued events. */
     private final Map<Uri, RealmEvents> realms = new HashMap<>();
 
     /** Includes the events that are on their way to this event loop. */
@@ -127,13 +127,10 @@ public final class FanOutQueue {
             return;
         }
         Uri realm = receivers.next().realm();
-        RealmEvents events = realms.get(realm);
-        if (events == null) {
-            events = new RealmEvents(realm, addedEntries);
-            realms.put(realm, events);
-            loopState.incrementalTasks().awaitTurn(realm, events::step);
-        }
+        RealmEvents events =
+                realms.computeIfAbsent(realm, key -> new RealmEvents(key, addedEntries));
         events.entries.add(entry);
+        events.runLater();
         addedEntries++;
         queuedEntries++;
         events.bytes += entry.bytes;
@@ -164,7 +161,7 @@ public final class FanOutQueue {
     }
 
     /** The queued events of one realm. */
-    private final class RealmEvents {
+    private final class RealmEvents extends Turn {
         private final Uri realm;
         private final List<Entry> entries = new ArrayList<>();
         private long firstSequence;
@@ -177,21 +174,35 @@ public final class FanOutQueue {
         private int sweptEntries;
 
         RealmEvents(Uri realm, long firstSequence) {
+            super(loopState.incrementalTasks());
             this.realm = realm;
             this.firstSequence = firstSequence;
         }
 
-        /** See {@link IncrementalTaskQueue#awaitTurn}. */
-        boolean step() {
+        @Override
+        protected Uri realm() {
+            return realm;
+        }
+
+        @Override
+        protected boolean hasWork() {
+            return !entries.isEmpty();
+        }
+
+        /** Serves a whole batch, because reading the clock costs as much as a delivery. */
+        @Override
+        protected boolean runNext() {
             int work = 0;
-            while (work < BATCH_SIZE && !entries.isEmpty()) {
+            while (work < BATCH_SIZE && hasWork()) {
                 work += Math.max(1, advance());
             }
-            if (entries.isEmpty()) {
-                realms.remove(realm);
-                loopState.orderedTasks().release(realm);
-            }
-            return !entries.isEmpty();
+            return false;
+        }
+
+        @Override
+        protected void onIdle() {
+            realms.remove(realm);
+            loopState.orderedTasks().release(realm);
         }
 
         /**

@@ -8,9 +8,9 @@ public interface FlowControlled extends Sender {
     /** Returns the state of the source's event loop. Thread-safe. */
     LoopState loopState();
 
-    /** Returns the source's event loop. Thread-safe. */
+    /** Returns the source's event loop, which runs tasks in the realm's turn. Thread-safe. */
     default EventLoopExecutor loop() {
-        return loopState().loop();
+        return loopState().executorOf(realm());
     }
 
     /** Returns the realm whose time the source's messages use. Thread-safe. */
@@ -37,7 +37,7 @@ public interface FlowControlled extends Sender {
 
     /** Releases one pause in a later iteration of the source's event loop. Thread-safe. */
     default void resumeLater() {
-        loop().execute(this::resume);
+        loopState().controlExecutor().execute(this::resume);
     }
 
     /** Reports that a subscriber did not get an event of this source. Thread-safe. */

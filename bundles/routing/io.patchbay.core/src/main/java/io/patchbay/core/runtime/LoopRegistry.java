@@ -49,7 +49,8 @@ public final class LoopRegistry {
      * Releases a reference. Must be called on that event loop, after the last message has been
      * counted.
      */
-    public synchronized void release(EventLoopExecutor loop) {
+    public synchronized void release(LoopState state) {
+        EventLoopExecutor loop = state.controlExecutor();
         LoopEntry entry = entries.get(loop);
         if (entry != null && --entry.referenceCount == 0) {
             entries.remove(loop);

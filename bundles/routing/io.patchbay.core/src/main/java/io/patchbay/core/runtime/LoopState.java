@@ -7,16 +7,21 @@ import io.patchbay.wamp.HeapSized;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.CodecCache;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The state shared by the sessions on one event loop. Written on that event loop; the message
  * counts may be read from any thread.
+ *
+ * <p>It is the only entrance to the event loop: each task names a realm and waits for its turn,
+ * except for those of the {@link #controlExecutor}.
  */
 public final class LoopState {
     private static final long MAX_BACKLOG_BYTES = 16L << 20;
@@ -33,16 +38,54 @@ public final class LoopState {
     private final TimerWheel deadlines;
     private final IncrementalTaskQueue incrementalTasks;
     private final OrderedTasks orderedTasks;
+    private final EventLoopExecutor loginExecutor = executorOf(IncrementalTaskQueue.NO_REALM);
     private final FanOutQueue fanOuts = new FanOutQueue(this);
 
     /** The tasks that wait for each future. Confined to the event loop. */
-    private final Map<CompletableFuture<?>, List<Runnable>> continuations = new HashMap<>();
+    private final Map<Awaited, List<Runnable>> continuations = new HashMap<>();
 
     /** The weight of the queued hand-offs that are not charged to their realms. */
     private final AtomicLong backlog = new AtomicLong();
 
     /** Senders are paused above this. */
     private volatile long maxBacklogBytes = MAX_BACKLOG_BYTES;
+
+    private record Awaited(Uri realm, CompletableFuture<?> future) {}
+
+    /** The event loop as one realm sees it. */
+    private record RealmExecutor(LoopState state, Uri realm) implements EventLoopExecutor {
+        @Override
+        public void execute(Runnable task) {
+            state.execute(realm, task);
+        }
+
+        @Override
+        public boolean inLoop() {
+            return state.loop.inLoop();
+        }
+
+        @Override
+        public long nanoTime() {
+            return state.loop.nanoTime();
+        }
+
+        @Override
+        public Timer schedule(Runnable task, Duration delay) {
+            // A timer can be canceled after it has fired, while its task waits for the turn.
+            var isCanceled = new AtomicBoolean();
+            Runnable due =
+                    () -> {
+                        if (!isCanceled.get()) {
+                            task.run();
+                        }
+                    };
+            Timer timer = state.loop.schedule(() -> state.runOrQueue(realm, due), delay);
+            return () -> {
+                isCanceled.set(true);
+                timer.cancel();
+            };
+        }
+    }
 
     public LoopState(EventLoopExecutor loop) {
         this.loop = loop;
@@ -51,7 +94,22 @@ public final class LoopState {
         this.orderedTasks = new OrderedTasks(incrementalTasks);
     }
 
-    public EventLoopExecutor loop() {
+    /** Returns an executor whose tasks and timers run like those of {@link #execute}. */
+    public EventLoopExecutor executorOf(Uri realm) {
+        return new RealmExecutor(this, realm);
+    }
+
+    /** Returns the executor of the clients that are logging in, which count as one realm. */
+    public EventLoopExecutor loginExecutor() {
+        return loginExecutor;
+    }
+
+    /**
+     * Returns an executor that bypasses the turns. It is only for pausing, resuming, reauthorizing
+     * and ending sessions, which a busy realm must not delay, and for the node's own work. An
+     * architecture test lists its users.
+     */
+    public EventLoopExecutor controlExecutor() {
         return loop;
     }
 
@@ -104,18 +162,18 @@ public final class LoopState {
     }
 
     /**
-     * Queues a task on this event loop once a future is done. The tasks of one future, such as the
+     * Queues a task of a realm once a future is done. The tasks of one future, such as the
      * acknowledgements of one disk write, run in order after a single wake-up. Requires the event
      * loop.
      */
-    public void executeAfter(CompletableFuture<?> future, Runnable task) {
-        List<Runnable> tasks = continuations.computeIfAbsent(future, it -> new ArrayList<>(1));
+    public void executeAfter(Uri realm, CompletableFuture<?> future, Runnable task) {
+        var key = new Awaited(realm, future);
+        List<Runnable> tasks = continuations.computeIfAbsent(key, it -> new ArrayList<>(1));
         tasks.add(task);
         if (tasks.size() == 1) {
             future.whenComplete(
                     (result, failure) ->
-                            loop.execute(
-                                    () -> continuations.remove(future).forEach(Runnable::run)));
+                            execute(realm, () -> continuations.remove(key).forEach(Runnable::run)));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.core.runtime;
 
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayDeque;
@@ -50,7 +51,7 @@ final class OrderedTasks {
         }
         Waiting tasks = waiting.computeIfAbsent(realm, Waiting::new);
         tasks.add(new Task(task, weight));
-        tasks.proceed();
+        tasks.runLater();
     }
 
     /** Makes the tasks of a realm wait until {@link #release}, however much time it has left. */
@@ -63,20 +64,20 @@ final class OrderedTasks {
         Waiting tasks = waiting.get(realm);
         if (tasks != null) {
             tasks.isHeld = false;
-            tasks.proceed();
+            tasks.runLater();
         }
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes
-    private final class Waiting {
+    private final class Waiting extends Turn {
         private final Uri realm;
         private final Queue<Task> tasks = new ArrayDeque<>();
         private volatile long weight;
         private volatile int size;
         private boolean isHeld;
-        private boolean hasStep;
 
         Waiting(Uri realm) {
+            super(turns);
             this.realm = realm;
         }
 
@@ -86,36 +87,30 @@ final class OrderedTasks {
             size++;
         }
 
-        /** Requests a turn for the tasks, or stops waiting if there are none. */
-        void proceed() {
-            if (isHeld || hasStep) {
-                return;
-            }
-            if (tasks.isEmpty()) {
-                waiting.remove(realm);
-            } else {
-                hasStep = true;
-                turns.awaitTurn(realm, this::takeTurn);
-            }
+        @Override
+        protected Uri realm() {
+            return realm;
         }
 
-        /** Adds a new step each time, because one that throws would not be repeated. */
-        private boolean takeTurn() {
-            try {
-                while (!isHeld && !tasks.isEmpty()) {
-                    Task task = tasks.remove();
-                    weight -= task.weight;
-                    size--;
-                    task.action.run();
-                    if (turns.isTurnOver()) {
-                        break;
-                    }
-                }
-            } finally {
-                hasStep = false;
-                proceed();
+        @Override
+        protected boolean hasWork() {
+            return !isHeld && !tasks.isEmpty();
+        }
+
+        @Override
+        protected boolean runNext() {
+            Task task = tasks.remove();
+            weight -= task.weight;
+            size--;
+            task.action.run();
+            return true;
+        }
+
+        @Override
+        protected void onIdle() {
+            if (!isHeld) {
+                waiting.remove(realm);
             }
-            return false;
         }
     }
 }

@@ -53,8 +53,9 @@ public final class RouterCounters {
     public final LongAdder eventsDropped =
             counter(
                     "patchbay_events_dropped_total",
-                    "Events dropped because the subscriber was too slow or the event"
-                            + " exceeded its maximum message size");
+                    "Events dropped because the subscriber was too slow or the event exceeded its"
+                            + " maximum message size, and unread messages of a session whose"
+                            + " connection was aborted");
     public final LongAdder retainedEventsRejected =
             counter(
                     "patchbay_retained_events_rejected_total",

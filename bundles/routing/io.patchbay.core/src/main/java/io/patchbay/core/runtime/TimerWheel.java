@@ -36,7 +36,7 @@ public final class TimerWheel {
         /** Handles expiry. Called once, after which the deadline may be scheduled again. */
         protected abstract void expire();
 
-        private boolean isSet() {
+        protected final boolean isSet() {
             return next != this;
         }
 

@@ -15,5 +15,5 @@ public interface RouterHost extends SessionContext {
     LoopState acquireLoop(EventLoopExecutor loop);
 
     /** Releases a reference to the event loop's shared state. Must be called on that event loop. */
-    void releaseLoop(EventLoopExecutor loop);
+    void releaseLoop(LoopState state);
 }

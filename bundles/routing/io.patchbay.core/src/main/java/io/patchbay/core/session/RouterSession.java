@@ -92,7 +92,9 @@ public final class RouterSession implements Session, FlowControlled {
         this.loopState = loopState;
         this.output = output;
         this.sharesQueue = output.sharedQueueMemory() != null;
-        this.memory = new SessionMemory(openAccount(), loopState.loop(), this::ownPendingBytes);
+        this.memory =
+                new SessionMemory(
+                        openAccount(), loopState.controlExecutor(), this::ownPendingBytes);
         this.queue = new OutboundQueue(this, output, memory);
     }
 
@@ -100,7 +102,7 @@ public final class RouterSession implements Session, FlowControlled {
     private MemoryAccount openAccount() {
         MemoryBudget realm = policy.memory();
         return !sharesQueue && features != ClientFeatures.LOCAL
-                ? realm.open(this, () -> loopState.loop().execute(this::shed))
+                ? realm.open(this, () -> loopState.controlExecutor().execute(this::shed))
                 : realm.openUnsheddable(this);
     }
 
@@ -371,14 +373,14 @@ public final class RouterSession implements Session, FlowControlled {
 
     @Override
     public void pause() {
-        if (loopState.loop().inLoop()) {
+        if (loopState.controlExecutor().inLoop()) {
             if (pauses++ == 0) {
                 // Whoever resumes the session keeps it and its identity reachable, even if it ends.
                 releasePausedMemory = memory.account().retain();
             }
             output.pause();
         } else {
-            loopState.loop().execute(this::pause);
+            loopState.controlExecutor().execute(this::pause);
         }
     }
 
@@ -403,6 +405,11 @@ public final class RouterSession implements Session, FlowControlled {
             logDisconnect("Disconnecting slow consumer", reason);
             output.closeSlowConsumer();
         }
+    }
+
+    /** Like {@link #closeSlowConsumer}, in a later task. */
+    void closeSlowConsumerLater(String reason) {
+        loopState.controlExecutor().execute(() -> closeSlowConsumer(reason));
     }
 
     private void shed() {
@@ -441,7 +448,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Closes the session with GOODBYE and the given details. Thread-safe. */
     public void shutDown(Uri reason, Dict details) {
-        loopState.loop().execute(() -> shutDownOnLoop(reason, details));
+        loopState.controlExecutor().execute(() -> shutDownOnLoop(reason, details));
     }
 
     /** Like {@link #shutDown}, for a task on the session's event loop. */
@@ -451,7 +458,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Closes the session with GOODBYE on request of another session. Thread-safe. */
     public void kill(Uri reason, Dict details) {
-        loopState.loop().execute(() -> output.kill(reason, details));
+        loopState.controlExecutor().execute(() -> output.kill(reason, details));
     }
 
     /** Suppresses the {@code on_leave} event and the testaments of this session. Thread-safe. */

@@ -138,7 +138,7 @@ final class SlowConsumerHandler {
             credit = Math.max(credit, size);
         }
         if (!tryReserve(0) && charge(0) - reserved > times(UNRESERVED_FACTOR)) {
-            session.loop().execute(() -> session.closeSlowConsumer("the outbound queue is full"));
+            session.closeSlowConsumerLater("the outbound queue is full");
         }
     }
 

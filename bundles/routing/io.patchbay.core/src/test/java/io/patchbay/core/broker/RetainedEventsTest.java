@@ -32,7 +32,8 @@ class RetainedEventsTest {
                         filter,
                         0,
                         RetainMode.INDEFINITE,
-                        1);
+                        1,
+                        0);
         assertThat(events.retain(event, RetentionLimits.DEFAULT)).isTrue();
     }
 
@@ -91,7 +92,8 @@ class RetainedEventsTest {
                 SubscriberFilter.ALL,
                 0,
                 RetainMode.INDEFINITE,
-                1);
+                1,
+                0);
     }
 
     @Test
@@ -120,7 +122,8 @@ class RetainedEventsTest {
                         filter,
                         0,
                         RetainMode.CLEAR,
-                        1)
+                        1,
+                        0)
                 .toTombstone();
     }
 

@@ -420,6 +420,30 @@ class RetentionTest {
         assertThat((String) error.payload().args().get(0)).contains("'get_retained' is 1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"exact", "prefix"})
+    void deliversOnlyLaterEventsAfterTheRetainedOne(String match) {
+        RouterKit.assumeSingleNode("the test controls the order of two event loops");
+        // This subscriber makes the publications wait for the loop of the new one.
+        kit.join(1).subscribe(TOPIC, Dict.of("match", match));
+        alice.send(
+                new Message.Subscribe(
+                        alice.nextRequest(), GET.with("match", match), Uri.of(TOPIC)));
+        for (long i = 1; i <= 3; i++) {
+            publisher.publish(TOPIC, RETAIN, Payload.of(i));
+        }
+        while (kit.loop(0).step()) {
+            // The loop of the subscribers does not run yet.
+        }
+        kit.settle();
+        retain(TOPIC, 4L);
+
+        alice.next(Message.Subscribed.class);
+        assertThat(alice.received(Message.Event.class))
+                .extracting(event -> event.payload().args().getFirst())
+                .containsExactly(3L, 4L);
+    }
+
     private void retain(String topic, Object... args) {
         publisher.publish(topic, RETAIN, Payload.of(args));
         kit.settle();

@@ -101,6 +101,40 @@ class PresenceTest {
         }
     }
 
+    @Test
+    void answersWaitForRoomOnTheChannel() {
+        int rooms = 60;
+        for (int i = 0; i < 40; i++) {
+            TestClient member = nodes.get(1).joinAs(0, "user" + i, "staff");
+            for (int room = 0; room < rooms; room++) {
+                member.call(ENTER, ROOM + room, Map.of("name", "x".repeat(900)));
+                member.next(Message.Result.class);
+            }
+        }
+        List<InMemoryChannel> channels = nodes.get(0).channels();
+        channels.forEach(InMemoryChannel::freeze);
+        List<TestClient> clients =
+                IntStream.range(0, rooms).mapToObj(i -> nodes.client(0)).toList();
+        for (int room = 0; room < rooms; room++) {
+            clients.get(room).call(READ, ROOM + room);
+        }
+        nodes.get(0).advance(Duration.ofMillis(200));
+
+        assertThat(
+                        channels.stream()
+                                .mapToLong(channel -> channel.other().pendingBytes())
+                                .max()
+                                .orElseThrow())
+                .isBetween(256L << 10, 320L << 10);
+
+        channels.forEach(InMemoryChannel::unfreeze);
+        nodes.get(0).advance(Duration.ofMillis(200));
+        for (TestClient client : clients) {
+            Object page = client.next(Message.Result.class).payload().args().getFirst();
+            assertThat((List<?>) ((Map<?, ?>) page).get("members")).hasSize(40);
+        }
+    }
+
     private TestClient enter(int node, String authid, String name) {
         return enter(nodes.get(node).joinAs(0, authid, "staff"), name);
     }

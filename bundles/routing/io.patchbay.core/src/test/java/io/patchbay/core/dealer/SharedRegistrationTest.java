@@ -320,7 +320,9 @@ class SharedRegistrationTest {
         assertThat(callees.get(1).received(Message.Invocation.class))
                 .extracting(invocation -> invocation.payload().args().get(0))
                 .containsExactly("two");
-        assertThat(caller.next(Message.Error.class).request()).isEqualTo(first);
+        Message.Error error = caller.next(Message.Error.class);
+        assertThat(error.request()).isEqualTo(first);
+        assertThat(error.error()).isEqualTo(WampError.UNAVAILABLE);
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.patchbay.http.stream.ReadBufferCopyHandler;
 import io.patchbay.net.Deadline;
 import io.patchbay.net.NettyChannels;
+import io.patchbay.net.ReadLimiter;
 import io.patchbay.net.ShutdownEvent;
 
 /**
@@ -45,6 +46,7 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Installs the handlers on a channel whose client has selected HTTP/2. */
     static void install(Channel channel, ListenerContext listenerContext) {
+        ReadLimiter.detach(channel, HttpServerConnection.INITIAL_READ_LIMIT);
         var connection = new Http2ConnectionHandler(channel, listenerContext);
         HttpLimits limits = listenerContext.limits();
         ChannelPipeline pipeline = channel.pipeline();

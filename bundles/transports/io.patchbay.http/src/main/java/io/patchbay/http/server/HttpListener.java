@@ -11,7 +11,7 @@ import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.RequestBodyBudget;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.ListenerSettings;
-import io.patchbay.net.NettyChannels;
+import io.patchbay.net.ReadLimiter;
 import io.patchbay.net.SocketListener;
 import io.patchbay.spi.deploy.Deployment;
 import io.patchbay.support.reload.LiveSettings;
@@ -200,9 +200,8 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
      * Initializes an accepted channel with the current settings. Later changes do not affect it.
      */
     private void accept(SocketListener acceptedBy, Channel channel, boolean overLimit) {
-        if (!NettyChannels.isSecure(channel)) {
-            channel.config().setRecvByteBufAllocator(loops.loop(channel.eventLoop()).readBuffers());
-        }
+        loops.loop(channel.eventLoop()).configureReads(channel);
+        ReadLimiter.attach(channel, HttpServerConnection.INITIAL_READ_LIMIT);
         boolean isBoundToLoopback =
                 channel.parent().localAddress() instanceof InetSocketAddress bound
                         && bound.getAddress().isLoopbackAddress();

@@ -28,11 +28,13 @@ import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.Deadline;
 import io.patchbay.net.NettyChannels;
+import io.patchbay.net.ReadLimiter;
 import io.patchbay.net.ShutdownEvent;
 import io.patchbay.net.http.InboundHttpQueue;
 import io.patchbay.net.http.OutgoingBody;
 import io.patchbay.net.outbound.UpgradedConnection;
 import io.patchbay.support.concurrent.IncrementalTaskQueue;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Uri;
 
@@ -44,6 +46,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /**
  * The server side of an HTTP connection. It routes one request at a time and starts the next only
@@ -63,6 +66,11 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
 
     /** All requests share one realm's part of the time, because their realm is not yet known. */
     private static final Uri HTTP_REALM = Uri.of("(http)");
+
+    private static final int SMALL_READ_BYTES = 8 * 1024;
+
+    /** The limit of reads until the version of HTTP is known. */
+    static final IntSupplier INITIAL_READ_LIMIT = () -> SMALL_READ_BYTES;
 
     private enum Phase {
         /** Between requests. */
@@ -86,6 +94,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     private final InboundHttpQueue inboundQueue;
     private final ChannelMemoryAccount memory;
     private final IncrementalTaskQueue turns;
+    private final IntSupplier readLimit = this::readLimit;
     private long lingerEndNanos;
     private boolean awaitsTurn;
     private boolean hasTurn;
@@ -108,10 +117,25 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         deadline.set(listenerContext.limits().requestTimeout());
+        ReadLimiter.attach(channel, readLimit);
+    }
+
+    /**
+     * Leaves a body in the socket until its handler asks for it. Reads stay small while it is then
+     * aggregated, because the connection remains charged for its last read.
+     */
+    private int readLimit() {
+        InboundRequest handled = phase == Phase.HANDLING ? currentRequest : null;
+        boolean isSmall =
+                phase == Phase.IDLE
+                        || (handled != null
+                                && (!handled.waitsForClient() || handled.isReadingDeferredBody()));
+        return isSmall ? SMALL_READ_BYTES : Integer.MAX_VALUE;
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
+        ReadLimiter.detach(channel, readLimit);
         deadline.cancel();
         inboundQueue.clear();
         if (currentRequest != null) {
@@ -228,12 +252,12 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
                 && !awaitsTurn
                 && (turns.hasTasks(HTTP_REALM) || !turns.mayRunNow(HTTP_REALM))) {
             awaitsTurn = true;
-            turns.awaitTurn(HTTP_REALM, this::takeTurn);
+            Turn.resumeInput(turns, HTTP_REALM, this::takeTurn);
         }
         return !awaitsTurn;
     }
 
-    private boolean takeTurn() {
+    private void takeTurn() {
         awaitsTurn = false;
         hasTurn = true;
         try {
@@ -245,7 +269,6 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         } finally {
             hasTurn = false;
         }
-        return false;
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.patchbay.spi.transport.BatchReader;
 import io.patchbay.spi.transport.SharedMessage;
 import io.patchbay.spi.transport.SharingConnection;
 import io.patchbay.spi.transport.Subprotocol;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.support.memory.MemoryAccount;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -75,7 +77,7 @@ final class HttpWampConnection implements SharingConnection {
     private @Nullable ReceiveRequest receiveRequest;
     private @Nullable CloseReason closeReason;
     private boolean reading = true;
-    private boolean deliveryScheduled;
+    private final Turn delivery;
     private boolean flushScheduled;
     private boolean retryScheduled;
     private boolean closed;
@@ -99,6 +101,7 @@ final class HttpWampConnection implements SharingConnection {
         EventLoop eventLoop = loops.workers().next();
         this.budget = loops.unauthenticatedBudget();
         this.loop = loops.loop(eventLoop);
+        this.delivery = new Delivery();
         this.info = info;
         this.subprotocol = subprotocol;
         this.deliveryMode = deliveryMode;
@@ -252,9 +255,7 @@ final class HttpWampConnection implements SharingConnection {
     @Override
     public void setReading(boolean enabled) {
         reading = enabled;
-        if (enabled && !sendRequests.isEmpty()) {
-            deliverLater();
-        }
+        delivery.runLater();
     }
 
     @Override
@@ -266,7 +267,7 @@ final class HttpWampConnection implements SharingConnection {
         reconnectTimeout.resetProgress(writtenBytes());
         reconnectTimeout.expireAtNextCheck();
         deadline.set(LINGER);
-        deliverLater();
+        delivery.runLater();
         flushLater();
     }
 
@@ -293,9 +294,7 @@ final class HttpWampConnection implements SharingConnection {
             onProtocolViolation(String.valueOf(e.getMessage()));
             response.complete(TransportResponses.error(400, "invalid_message"));
         }
-        if (!deliveryScheduled) {
-            deliver();
-        }
+        delivery.run();
     }
 
     /** The charge of an HTTP request ends with it, but its messages stay queued. */
@@ -306,53 +305,33 @@ final class HttpWampConnection implements SharingConnection {
         }
     }
 
-    private void deliverLater() {
-        if (!deliveryScheduled) {
-            deliveryScheduled = true;
-            loop.execute(this::deliver);
-        }
-    }
+    /** Delivers the messages in the realm's turn, because a tenant controls what each one costs. */
+    private final class Delivery extends Turn {
+        private int deliveredBytes;
 
-    /** Continues in the realm's turn, because a tenant controls what each message costs. */
-    private void awaitTurn() {
-        if (!deliveryScheduled) {
-            deliveryScheduled = true;
-            loop.incrementalTasks()
-                    .awaitTurn(
-                            realm,
-                            () -> {
-                                deliver();
-                                return false;
-                            });
+        Delivery() {
+            super(loop.incrementalTasks());
         }
-    }
 
-    private void deliver() {
-        deliveryScheduled = false;
-        if (loop.incrementalTasks().isTurnOfOther(realm)) {
-            deliverLater();
-        } else if (loop.incrementalTasks().mayRunNow(realm)) {
-            loop.incrementalTasks().runInTurn(realm, this::deliverInTurn);
-        } else {
-            awaitTurn();
+        @Override
+        protected Uri realm() {
+            return realm;
         }
-    }
 
-    private void deliverInTurn() {
-        int remainingBytes = MAX_BYTES_PER_ITERATION;
-        while (reading && closeReason == null && handler != null && !sendRequests.isEmpty()) {
-            if (loop.incrementalTasks().isTurnOver()
-                    || loop.incrementalTasks().isTurnOfOther(realm)) {
-                awaitTurn();
-                return;
-            }
-            if (remainingBytes <= 0) {
-                deliverLater();
-                return;
+        @Override
+        protected boolean hasWork() {
+            return !sendRequests.isEmpty() && (closeReason != null || (reading && handler != null));
+        }
+
+        @Override
+        protected boolean runNext() {
+            if (closeReason != null) {
+                rejectSendRequests();
+                return false;
             }
             SendRequest next = sendRequests.getFirst();
             try {
-                remainingBytes -= next.deliverNext(handler);
+                deliveredBytes += next.deliverNext(Objects.requireNonNull(handler));
                 traffic.delivered(1);
             } catch (MalformedDocumentException e) {
                 onProtocolViolation(String.valueOf(e.getMessage()));
@@ -362,9 +341,9 @@ final class HttpWampConnection implements SharingConnection {
                 queuedBytes -= next.length();
                 next.respond(HttpResponse.of(deliveryMode.successStatus()));
             }
-        }
-        if (closeReason != null) {
-            rejectSendRequests();
+            boolean mayContinue = deliveredBytes < MAX_BYTES_PER_ITERATION;
+            deliveredBytes = mayContinue ? deliveredBytes : 0;
+            return mayContinue;
         }
     }
 

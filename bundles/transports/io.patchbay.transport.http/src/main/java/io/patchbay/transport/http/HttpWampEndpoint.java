@@ -58,6 +58,7 @@ final class HttpWampEndpoint implements HttpRoute {
     private final TransportCounters counters;
     private final Map<String, HttpWampConnection> connections = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> allClosed = new CompletableFuture<>();
+    private final UploadGate uploads = new UploadGate();
     private volatile DeliveryStrategy deliveryMode;
     private volatile boolean closing;
 
@@ -110,7 +111,7 @@ final class HttpWampEndpoint implements HttpRoute {
         }
         if (operation.is("send")) {
             // A request for an unknown connection is rejected without reading its body.
-            return (connection == null
+            return (connection == null || (connection.isTrusted() && UploadGate.appliesTo(head))
                             ? RequestHandling.streamed(this)
                             : RequestHandling.aggregated(this))
                     .withBodyLimit(limit);
@@ -180,6 +181,11 @@ final class HttpWampEndpoint implements HttpRoute {
             if (!operation.is("receive") && tickets.failsCsrfCheck()) {
                 return rejectCsrf(request);
             }
+        }
+        if (operation.is("send") && UploadGate.appliesTo(request)) {
+
+            return uploads.admit(
+                    request, connection, whole -> dispatchToConnection(whole, operation));
         }
         var response = new CompletableFuture<HttpResponse>();
         Runnable task =

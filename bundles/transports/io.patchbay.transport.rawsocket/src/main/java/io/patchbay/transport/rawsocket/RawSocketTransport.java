@@ -9,7 +9,6 @@ import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.ListenerSettings;
-import io.patchbay.net.NettyChannels;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.SocketListener;
 import io.patchbay.net.TransportCounters;
@@ -82,9 +81,7 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
     private void accept(SocketListener acceptedBy, Channel channel, boolean overLimit) {
         counters.accepted();
         NettyLoop loop = loops.loop(channel.eventLoop());
-        if (!NettyChannels.isSecure(channel)) {
-            channel.config().setRecvByteBufAllocator(loop.readBuffers());
-        }
+        loop.configureReads(channel);
         RawSocketSettings current = settings.get().connection();
         channel.pipeline()
                 .addLast(

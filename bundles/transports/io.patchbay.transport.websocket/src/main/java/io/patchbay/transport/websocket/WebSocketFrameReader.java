@@ -63,6 +63,17 @@ final class WebSocketFrameReader extends FrameHandler {
         return hasBacklog || assembler.hasBacklog();
     }
 
+    @Override
+    protected int countBufferedFrames() {
+        int count = 0;
+        long end = 0;
+        while (end < bufferedBytes && header.read(buffer, (int) end, bufferedBytes - (int) end)) {
+            end += (long) header.size() + Math.max(0, header.length());
+            count += end <= bufferedBytes ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Processes buffered input. Returns whether no complete frame remains. */
     boolean drainBacklog() {
         if (!assembler.drainBacklog()) {
