@@ -1,5 +1,7 @@
 package io.patchbay.itests.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+
 import static io.patchbay.itests.architecture.ForbiddenCalls.forbid;
 
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
@@ -8,13 +10,17 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 
+import io.patchbay.api.transport.Connection;
+import io.patchbay.support.concurrent.Turn;
 import io.patchbay.support.log.LogThrottle;
 
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 
-/** Requires the shipped bundles to use the one thread factory and the one throttled logger. */
+/**
+ * Requires the shipped bundles to use the shared thread factory, throttled logger and scheduler.
+ */
 @AnalyzeClasses(packages = "io.patchbay", importOptions = ImportOption.DoNotIncludeTests.class)
 class SharedMechanismsTest {
     @ArchTest
@@ -37,6 +43,43 @@ class SharedMechanismsTest {
                 "RateLimitedLog",
                 // It omits nothing, but writes the excess to another log.
                 "AuditLog");
+    }
+
+    /** Work that reaches an event loop in another way would not be charged to its realm. */
+    @ArchTest
+    static void workForClientsWaitsForTheTurnOfItsRealm(JavaClasses classes) {
+        forbid(
+                classes,
+                target -> target.getName().equals("controlExecutor"),
+                // They pause, resume, reauthorize or end sessions.
+                "FlowControlled",
+                "RouterSession",
+                "Realm",
+                "ClientConnections",
+                // Their work belongs to the node.
+                "Router",
+                "LoopRegistry",
+                "PeerChannel");
+        forbid(
+                classes,
+                target ->
+                        target.getOwner().isEquivalentTo(Turn.class)
+                                && target.getName().equals("resumeInput"),
+                "NettyConnection",
+                "HttpServerConnection");
+    }
+
+    /** The transports' own view of an event loop knows no realms. */
+    @ArchTest
+    static void routingTakesEventLoopsOnlyFromLoopState(JavaClasses classes) {
+        forbid(
+                classes.that(resideInAPackage("io.patchbay.core..")),
+                target ->
+                        target.getOwner().isAssignableTo(Connection.class)
+                                && target.getName().equals("loop"),
+                // They look up the LoopState of a new connection.
+                "ClientConnections",
+                "RoutingProtocol");
     }
 
     private static boolean createsThreads(CodeUnitAccessTarget target) {

@@ -12,6 +12,8 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.ReentrantLock;
 
+import javax.net.ssl.SSLContext;
+
 /** A client connection over WAMP RawSocket. */
 public final class RawSocketClientConnection implements ClientConnection {
     private static final int MAGIC = 0x7f;
@@ -57,6 +59,16 @@ public final class RawSocketClientConnection implements ClientConnection {
             connection.close();
             throw e;
         }
+        return connection;
+    }
+
+    /** Connects to a loopback port with TLS and performs the handshake. */
+    public static RawSocketClientConnection connect(SSLContext tls, int port, Format format)
+            throws IOException {
+        Socket socket =
+                tls.getSocketFactory().createSocket(open(port).socket, "localhost", port, true);
+        var connection = new RawSocketClientConnection(socket);
+        connection.handshake(format.rawSocketId());
         return connection;
     }
 
