@@ -5,24 +5,33 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Fetches an access token on demand and keeps it until shortly before it expires. Concurrent
- * callers share one request. Thread-safe and non-blocking.
+ * Fetches an access token on demand, and replaces it in the background shortly before it expires.
+ * Concurrent callers share one request, and failed requests back off. Thread-safe and non-blocking.
  */
 public final class TokenCache {
     private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A fetched token, and how long it is valid from now. */
     public record Token(String value, Duration lifetime) {}
 
-    private record Entry(String value, long fetchedNanos, long usableNanos) {}
+    private record Entry(
+            String value, long fetchedNanos, long refreshAgeNanos, long lifetimeNanos) {}
 
     private final Supplier<CompletableFuture<Token>> fetch;
     private final Duration margin;
-    private @Nullable CompletableFuture<Entry> current;
-    private long nextRefreshNanos = System.nanoTime();
+    private final LongSupplier nanoTime;
+    private @Nullable Entry current;
+    private CompletableFuture<Token> request = new CompletableFuture<>();
+    private boolean isRequesting;
+    private long backoffNanos;
+    private long failedNanos;
+    private long nextRefreshNanos;
 
     /**
      * @param fetch requests a token without blocking
@@ -30,16 +39,43 @@ public final class TokenCache {
      *     lifetime applies, so that short-lived tokens are reused too
      */
     public TokenCache(Supplier<CompletableFuture<Token>> fetch, Duration margin) {
-        this.fetch = fetch;
-        this.margin = margin;
+        this(fetch, margin, System::nanoTime);
     }
 
-    /** Returns a token. A failure is not cached. Canceling the result affects no other caller. */
+    TokenCache(Supplier<CompletableFuture<Token>> fetch, Duration margin, LongSupplier nanoTime) {
+        this.fetch = fetch;
+        this.margin = margin;
+        this.nanoTime = nanoTime;
+        this.nextRefreshNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * Returns a token, or the last failure while there is no valid token and the next request is
+     * not due. Canceling the result affects no other caller.
+     */
     public synchronized CompletableFuture<String> get() {
-        if (current == null || current.isCompletedExceptionally() || isDue(current.getNow(null))) {
-            current = fetch.get().thenApply(this::toEntry);
+        long now = nanoTime.getAsLong();
+        Entry entry = current;
+        boolean isDue = entry == null || now - entry.fetchedNanos >= entry.refreshAgeNanos;
+        if (isDue && !isRequesting && (backoffNanos == 0 || now - failedNanos >= backoffNanos)) {
+            CompletableFuture<Token> fetched = fetch.get();
+            isRequesting = true;
+            request = fetched.whenComplete((token, failure) -> onResponse(token));
         }
-        return current.thenApply(Entry::value);
+        return entry != null && now - entry.fetchedNanos < entry.lifetimeNanos
+                ? CompletableFuture.completedFuture(entry.value)
+                : request.thenApply(Token::value);
+    }
+
+    private synchronized void onResponse(@Nullable Token token) {
+        isRequesting = false;
+        if (token == null) {
+            failedNanos = nanoTime.getAsLong();
+            backoffNanos = Math.clamp(2 * backoffNanos, MIN_BACKOFF_NANOS, MAX_BACKOFF_NANOS);
+        } else {
+            backoffNanos = 0;
+            current = toEntry(token);
+        }
     }
 
     /**
@@ -51,10 +87,8 @@ public final class TokenCache {
      * @return whether to repeat the request with another token
      */
     public synchronized boolean invalidate(String token, boolean isLastAttempt) {
-        if (current != null
-                && current.state() == CompletableFuture.State.SUCCESS
-                && current.resultNow().value.equals(token)) {
-            long now = System.nanoTime();
+        if (current != null && current.value.equals(token)) {
+            long now = nanoTime.getAsLong();
             if (now - nextRefreshNanos < 0) {
                 return false;
             }
@@ -64,13 +98,9 @@ public final class TokenCache {
         return !isLastAttempt;
     }
 
-    private static boolean isDue(@Nullable Entry entry) {
-        return entry != null && System.nanoTime() - entry.fetchedNanos >= entry.usableNanos;
-    }
-
     private Entry toEntry(Token token) {
         long lifetime = TimeUnit.NANOSECONDS.convert(token.lifetime);
-        long usable = lifetime - Math.min(TimeUnit.NANOSECONDS.convert(margin), lifetime / 2);
-        return new Entry(token.value, System.nanoTime(), usable);
+        long refreshAge = lifetime - Math.min(TimeUnit.NANOSECONDS.convert(margin), lifetime / 2);
+        return new Entry(token.value, nanoTime.getAsLong(), refreshAge, lifetime);
     }
 }
