@@ -30,6 +30,9 @@ import javax.net.ssl.SSLEngine;
  * steps of the handshake.
  */
 final class ChannelConnector extends ChannelInboundHandlerAdapter {
+    /** Keeps the time for one address usable if a name has many. */
+    private static final int MAX_TIMEOUT_SHARES = 4;
+
     private enum State {
         CONNECTING,
         HANDSHAKING,
@@ -83,7 +86,7 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
      */
     private void prepare(Dialer dialer, List<String> tlsVersions) {
         try {
-            InetSocketAddress address = route.resolve();
+            List<InetSocketAddress> addresses = route.resolve();
             SSLEngine created = route.newEngine();
             if (created != null && !tlsVersions.isEmpty()) {
                 created.setEnabledProtocols(tlsVersions.toArray(String[]::new));
@@ -91,10 +94,39 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
             if (created != null) {
                 created.beginHandshake();
             }
-            dialer.dial(loop, address, timeout, opened -> install(opened, created), this::fail);
+            dial(dialer, addresses, 0, created);
         } catch (IOException | RuntimeException e) {
             loop.execute(() -> fail(e));
         }
+    }
+
+    /** Tries the addresses in order. They share the timeout, so that a silent one leaves time. */
+    private void dial(
+            Dialer dialer,
+            List<InetSocketAddress> addresses,
+            int index,
+            @Nullable SSLEngine created) {
+        boolean isLast = index == addresses.size() - 1;
+        dialer.dial(
+                loop,
+                addresses.get(index),
+                isLast
+                        ? timeout
+                        : timeout.dividedBy(Math.min(addresses.size(), MAX_TIMEOUT_SHARES)),
+                opened -> install(opened, created),
+                failure -> {
+                    if (isLast || state == State.DONE) {
+                        fail(failure);
+                    } else {
+                        dial(dialer, addresses, index + 1, created);
+                    }
+                });
+    }
+
+    /** Each attempt has a channel of its own, but at most one becomes active. */
+    @Override
+    public boolean isSharable() {
+        return true;
     }
 
     private void install(Channel opened, @Nullable SSLEngine created) {

@@ -13,6 +13,8 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -37,11 +39,11 @@ record Route(
         host = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Returns the address of the proxy, or else of the server. Blocks. */
-    InetSocketAddress resolve() throws UnknownHostException {
-        return proxy == null
-                ? new InetSocketAddress(InetAddress.getByName(host), port)
-                : new InetSocketAddress(InetAddress.getByName(proxy.host()), proxy.port());
+    /** Returns the addresses of the proxy, or else of the server. Blocks. */
+    List<InetSocketAddress> resolve() throws UnknownHostException {
+        return Stream.of(InetAddress.getAllByName(proxy == null ? host : proxy.host()))
+                .map(address -> new InetSocketAddress(address, proxy == null ? port : proxy.port()))
+                .toList();
     }
 
     HttpProxy.@Nullable Tunnel newTunnel() {
@@ -67,7 +69,7 @@ record Route(
     /** The blocking counterpart of {@link ChannelConnector}. */
     Socket connect(Socket socket, Duration timeout) throws OutboundException {
         try {
-            socket.connect(resolve(), (int) timeout.toMillis());
+            socket.connect(resolve().getFirst(), (int) timeout.toMillis());
             socket.setSoTimeout((int) timeout.toMillis());
             HttpProxy.Tunnel tunnel = newTunnel();
             if (tunnel != null) {

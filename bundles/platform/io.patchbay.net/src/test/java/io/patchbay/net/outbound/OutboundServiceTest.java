@@ -289,6 +289,16 @@ class OutboundServiceTest {
     }
 
     @Test
+    void triesEveryAddressOfAName() throws Exception {
+        int port = URI.create(own(TestPeer.http()).url()).getPort();
+
+        HttpResponse response =
+                get(open(Map.of()), "http://" + TestResolver.TWO_ADDRESSES + ":" + port);
+
+        assertThat(response.status()).isEqualTo(200);
+    }
+
+    @Test
     void cachesShortLivedTokenAndReplacesRejectedOne() throws Exception {
         var issued = new AtomicInteger();
         TestPeer issuer = own(TestPeer.http());
