@@ -18,6 +18,8 @@ import java.util.function.Predicate;
  * loop.
  */
 final class MessageForwarder {
+    private static final String PUBLISHING = "publishing to ";
+
     /** The size of the direct-mapped cache of recent publication IDs, indexed by their low bits. */
     private static final int DEDUPLICATION_SLOTS = 1024;
 
@@ -171,14 +173,22 @@ final class MessageForwarder {
             return;
         }
         traffic.events.increment();
-        if (!target.publish(options, topic, payload, error -> onRejected(topic, error.error()))) {
+        if (!target.publish(options, topic, payload, response -> onResponse(topic, response))) {
             shared.counters.dropped.increment();
+        }
+    }
+
+    private void onResponse(Uri topic, Message response) {
+        if (response instanceof Message.Error error) {
+            onRejected(topic, error.error());
+        } else if (!shared.rejections.summary().isEmpty()) {
+            shared.rejections.remove(PUBLISHING + topic);
         }
     }
 
     private void onRejected(Uri topic, Uri error) {
         shared.counters.rejected.increment();
-        shared.rejections.add("publishing to " + topic, error);
+        shared.rejections.add(PUBLISHING + topic, error);
     }
 
     /** Forwards an invocation as a new call or as the next chunk of a progressive call. */

@@ -12,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * The WAMP client of a relay in the local or remote realm. Reused across sessions. Confined to the
@@ -21,13 +20,16 @@ import java.util.function.Consumer;
 final class RelayClient extends WampClient {
     private static final int MAX_ENDED_INVOCATIONS = 1024;
 
+    /** Limits the memory for a router that reads events but does not acknowledge them. */
+    static final int MAX_UNACKNOWLEDGED_EVENTS = 16_384;
+
     /** The progressive invocations that ended before their last chunk, oldest first. */
     private final SequencedSet<Long> endedInvocations = new LinkedHashSet<>();
 
     private final MemoryBudget memory;
     private RouterFeatures features = RouterFeatures.ALL;
     private long generation;
-    private boolean isPublishAckPending;
+    private int unacknowledgedEvents;
 
     RelayClient(Executor loop, MemoryBudget memory) {
         super(loop);
@@ -41,7 +43,7 @@ final class RelayClient extends WampClient {
 
     @Override
     public List<ResponseHandler> close() {
-        isPublishAckPending = false;
+        unacknowledgedEvents = 0;
         generation++;
         endedInvocations.clear();
         return super.close();
@@ -91,29 +93,26 @@ final class RelayClient extends WampClient {
     }
 
     /**
-     * Publishes an event. Requests an acknowledgement for one event at a time, which detects
-     * rejections without a response for every event.
+     * Publishes an event with an acknowledgement, without which a rejection would go unnoticed.
      *
-     * @param onRejected receives the ERROR if this event is sampled and rejected
+     * @param onResponse receives PUBLISHED or ERROR, unless too many events await theirs
      * @return {@code false} if the message exceeds the router's size limit
      */
-    boolean publish(Dict options, Uri topic, Payload payload, Consumer<Message.Error> onRejected) {
-        if (isPublishAckPending) {
+    boolean publish(Dict options, Uri topic, Payload payload, ResponseHandler onResponse) {
+        if (unacknowledgedEvents >= MAX_UNACKNOWLEDGED_EVENTS) {
             return request(id -> new Message.Publish(id, options, topic, payload), null);
         }
-        isPublishAckPending = true;
+        unacknowledgedEvents++;
         Dict acknowledged = options.with("acknowledge", true);
-        ResponseHandler onResponse =
+        ResponseHandler counting =
                 response -> {
-                    isPublishAckPending = false;
-                    if (response instanceof Message.Error error) {
-                        onRejected.accept(error);
-                    }
+                    unacknowledgedEvents--;
+                    onResponse.onResponse(response);
                 };
-        if (request(id -> new Message.Publish(id, acknowledged, topic, payload), onResponse)) {
+        if (request(id -> new Message.Publish(id, acknowledged, topic, payload), counting)) {
             return true;
         }
-        isPublishAckPending = false;
+        unacknowledgedEvents--;
         return false;
     }
 }

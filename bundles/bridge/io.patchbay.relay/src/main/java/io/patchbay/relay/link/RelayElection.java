@@ -168,14 +168,16 @@ final class RelayElection {
         Payload payload = Payload.of(id, state.name());
         for (RelayClient client : List.of(localClient, remoteClient)) {
             if (client.isOpen() && !isTopicUnavailable) {
-                client.publish(Dict.EMPTY, TOPIC, payload, this::onPublishRejected);
+                client.publish(Dict.EMPTY, TOPIC, payload, this::onPublishResponse);
             }
         }
     }
 
     /** A router is briefly unavailable while one of its interceptors is replaced. */
-    private void onPublishRejected(Message.Error error) {
-        isTopicUnavailable |= !error.error().equals(WampError.UNAVAILABLE);
+    private void onPublishResponse(Message response) {
+        isTopicUnavailable |=
+                response instanceof Message.Error error
+                        && !error.error().equals(WampError.UNAVAILABLE);
     }
 
     private final class HeartbeatHandler implements RelayClient.EntryHandler {

@@ -180,16 +180,26 @@ class MessageForwarderTest {
     }
 
     @Test
-    void samplesOneAcknowledgementAtATime() {
-        publish(1, Dict.EMPTY);
-        publish(2, Dict.EMPTY);
-        target.receive(new Message.Error(Message.PUBLISH, 1, Dict.EMPTY, URI, Payload.EMPTY));
-        publish(3, Dict.EMPTY);
+    void countsEveryRejectedEventUntilItsTopicIsAccepted() {
+        List.of(1, 2, 3).forEach(publication -> publish(publication, Dict.EMPTY));
 
-        assertThat(toTarget)
-                .map(message -> ((Message.Publish) message).options().has("acknowledge"))
-                .containsExactly(true, false, true);
-        assertThat(counters.rejected.sum()).isEqualTo(1);
+        target.receive(new Message.Error(Message.PUBLISH, 1, Dict.EMPTY, URI, Payload.EMPTY));
+        target.receive(new Message.Error(Message.PUBLISH, 2, Dict.EMPTY, URI, Payload.EMPTY));
+        assertThat(counters.rejected.sum()).isEqualTo(2);
+        assertThat(forwarder.rejections().summary()).contains("publishing to " + URI);
+
+        target.receive(new Message.Published(3, 1));
+        assertThat(forwarder.rejections().summary()).isEmpty();
+    }
+
+    @Test
+    void limitsTheEventsThatAwaitAnAcknowledgement() {
+        for (int i = 1; i <= RelayClient.MAX_UNACKNOWLEDGED_EVENTS + 1; i++) {
+            publish(i, Dict.EMPTY);
+        }
+
+        assertThat(toTarget).hasSize(RelayClient.MAX_UNACKNOWLEDGED_EVENTS + 1);
+        assertThat(target.pendingRequests()).hasSize(RelayClient.MAX_UNACKNOWLEDGED_EVENTS);
     }
 
     @Test
