@@ -108,6 +108,8 @@ final class DiskSafety implements AutoCloseable {
 
     /** Continues the current round or begins the next, if that is due. */
     void step() {
+        checks.keySet()
+                .retainAll(decommission.holders); // or a stopped bundle could not be unloaded
         if (beginStep()) {
             endStep(poll(checks)).complete(true);
         }
