@@ -155,7 +155,7 @@ final class ClientConnections implements ConnectionAcceptor {
         IncrementalTaskQueue.forEachOnItsLoop(
                 closing.iterator(),
                 handler -> handler.loopState().controlExecutor(),
-                handler -> handler.shutDown(WampError.SYSTEM_SHUTDOWN));
+                handler -> handler.shutDownInTurn(WampError.SYSTEM_SHUTDOWN));
         // The sessions end in this order, so the timeout restarts for each batch.
         int batchSize = IncrementalTaskQueue.BATCH_SIZE;
         for (int start = 0; start < closing.size(); start += batchSize) {

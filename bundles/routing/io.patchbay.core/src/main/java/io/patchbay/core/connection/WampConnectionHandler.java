@@ -497,6 +497,15 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         }
     }
 
+    /** Like {@link #shutDown(Uri)}, after the messages that wait for the turn of the realm. */
+    public void shutDownInTurn(Uri reason) {
+        if (member == null) {
+            shutDown(reason);
+        } else {
+            loopState.runOrQueue(member.session().realm(), () -> shutDown(reason));
+        }
+    }
+
     /** Sends GOODBYE whatever the reason is, because an administrator has chosen it. */
     void kill(Uri reason, Dict details) {
         if (state == State.ESTABLISHED) {
