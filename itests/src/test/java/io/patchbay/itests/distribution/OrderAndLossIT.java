@@ -104,7 +104,9 @@ class OrderAndLossIT {
                             List.of(REALM.formatted("realm1"), REALM.formatted("busy")).toString())
                     .withConfig(
                             "io.patchbay.transport.rawsocket-tls.cfg",
-                            "host = 127.0.0.1\nport = 0\n" + certificate.settings());
+                            "host = 127.0.0.1\nport = 0\n" + certificate.settings())
+                    // The devices do not poll while the others connect.
+                    .withConfig("io.patchbay.transport.longpoll.cfg", "reconnect.timeout = 10m\n");
             if (!NODES.isEmpty()) {
                 node.withEnv(
                         "PATCHBAY_CLUSTER_SEEDS", "127.0.0.1:" + NODES.getFirst().port("cluster"));
@@ -299,6 +301,7 @@ class OrderAndLossIT {
         }
         // Closing a TLS socket can reset the connection, which discards what is in flight.
         publisher.connection().socket().shutdownOutput();
+        publisher.connection().socket().setSoTimeout(0); // the router may slow it down for long
         publisher.expectDisconnect();
     }
 

@@ -236,6 +236,7 @@ class RecoveryGuidesIT {
             assertThat(runOffline(n1, "stop"))
                     .containsPattern(
                             "incomplete handover: .*the queue of n1 for mapping orders: \\d+ bytes");
+            n1.exitCode(); // this JVM notices the exit later than the command
         }
     }
 

@@ -328,7 +328,9 @@ class StoredRecordMemoryIT {
             ok(full, "user.disable", "app");
             ok(full, "user.update", "key", Map.of("authorized_keys", List.of()));
             ok(full, "ticket.revoke_all", "boss");
-            ok(full, "grant.revoke", grant("granted", "exact", 100));
+            // Only the first of these grants exists, and the others need room for tombstones.
+            assertThat(full.call("bondy.grant.revoke", grant("granted", "exact", 100)).toString())
+                    .contains("quota_exceeded", "applied only in part");
             assertThat(full.call("bondy.user.grants", "app").toString()).doesNotContain("granted");
             ok(full, "user.delete", "app");
             ok(admin, "realm.update", "full", Map.of("allow_connections", false));
