@@ -58,7 +58,6 @@
     <checkstyle.version>11.1.0</checkstyle.version>
     <errorprone.version>2.52.0</errorprone.version>
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
-    <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <felix.framework.version>7.0.5</felix.framework.version>
     <felix.interpolation.version>1.2.8</felix.interpolation.version>
     <felix.scr.version>2.2.18</felix.scr.version>
@@ -180,7 +179,6 @@
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId><version>${felix.framework.version}</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.configadmin</artifactId><version>${felix.configadmin.version}</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.configadmin.plugin.interpolation</artifactId><version>${felix.interpolation.version}</version></dependency>
-      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.fileinstall</artifactId><version>${felix.fileinstall.version}</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.scr</artifactId><version>${felix.scr.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><version>1.10.0</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.resource</artifactId><version>1.0.1</version></dependency>

@@ -163,14 +163,6 @@ final class ExamFramework implements AutoCloseable {
                         frameworkProperty("patchbay.home").value(distribution.toString()),
                         frameworkProperty("org.osgi.framework.bsnversion").value("multiple"),
                         frameworkProperty("patchbay.watch.interval").value("20"),
-                        frameworkProperty("felix.fileinstall.poll")
-                                .value(Long.toString(Long.MAX_VALUE)),
-                        frameworkProperty("felix.fileinstall.dir")
-                                .value(base.resolve("etc").toString()),
-                        frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),
-                        // As in the launcher. Otherwise FileInstall rewrites a changed file, and
-                        // may read it again while it is empty.
-                        frameworkProperty("felix.fileinstall.enableConfigSave").value("false"),
                         vmOption("--enable-native-access=ALL-UNNAMED"),
                         // Most code runs only until its bundle is replaced.
                         vmOption("-XX:TieredStopAtLevel=1"),

@@ -34,7 +34,7 @@ class StaticRouteTest {
             new HttpListener(
                     loops,
                     Map.of(
-                            "felix.fileinstall.filename",
+                            "patchbay.config.file",
                             "file:/etc/io.patchbay.http-public.cfg",
                             "port",
                             "0"));

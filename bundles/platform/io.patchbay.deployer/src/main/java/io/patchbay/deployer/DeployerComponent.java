@@ -12,7 +12,6 @@ import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.reload.LiveSettings;
 
-import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -68,8 +67,7 @@ public final class DeployerComponent implements ReadyCheck, MetricSource {
             BundleContext context,
             Map<String, Object> properties,
             @Reference ServiceComponentRuntime components,
-            @Reference ConfigurationAdmin configurations,
-            @Reference ArtifactInstaller configInstaller)
+            @Reference ConfigurationAdmin configurations)
             throws IOException {
         settings.load(properties);
         Path home = directory(context, "patchbay.home");
@@ -91,7 +89,7 @@ public final class DeployerComponent implements ReadyCheck, MetricSource {
         context.registerService(ConfigurationListener.class, listener, null);
         context.registerService(ReadyCheck.class, NodeHealth::fatalProblems, null);
         serveLauncher(context);
-        var files = new FileChanges(base, configInstaller, deployer);
+        var files = new FileChanges(base, configurations, deployer);
         files.poll();
         context.registerService(ReadyCheck.class, deployer.verifier(), null);
         deployer.start(inventory::update);

@@ -158,9 +158,10 @@ final class ConfigFiles {
         String pid = parts[0];
         boolean isNamedInstance = parts.length > 1;
         if (components.containsKey(pid) && (!isNamedInstance || allowsNamedInstances(pid))) {
-            if (file.toString().endsWith(".cfg")) {
-                rejectUnknownListeners(file, pid, listeners);
+            if (!file.toString().endsWith(".cfg")) {
+                throw new ConfigException(file + ": only files that end in .cfg are read");
             }
+            rejectUnknownListeners(file, pid, listeners);
         } else if (components.containsKey(PREFIX + pid) || hasReservedPrefix(pid)) {
             String closest =
                     ConfigReader.closest(PREFIX + pid.replace(PREFIX, ""), components.keySet())

@@ -99,18 +99,7 @@ final class EmbeddedFramework {
                 entry("ds.lock.timeout.milliseconds", "300000"),
                 entry(
                         "patchbay.watch.interval",
-                        Long.toString(settings.watchInterval().toMillis())),
-                // FileInstall loads the configuration once. The deployer applies later changes.
-                entry("felix.fileinstall.noInitialDelay", "true"),
-                entry("felix.fileinstall.poll", Long.toString(Long.MAX_VALUE)),
-                entry("felix.fileinstall.disableNio2", "true"),
-                entry("felix.fileinstall.dir", layout.etc() + "," + layout.deploy()),
-                entry("felix.fileinstall.filter", ".*\\.(cfg|config)"),
-                entry("felix.fileinstall.subdir.mode", "skip"),
-                entry("felix.fileinstall.enableConfigSave", "false"),
-                entry("felix.fileinstall.tmpdir", layout.data().resolve("tmp").toString()),
-                entry("felix.fileinstall.log.default", "jul"),
-                entry("felix.fileinstall.log.level", "2"));
+                        Long.toString(settings.watchInterval().toMillis())));
     }
 
     private void install(Path jar, int startLevel) throws BundleException {

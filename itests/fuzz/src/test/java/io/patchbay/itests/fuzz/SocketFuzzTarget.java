@@ -59,7 +59,7 @@ public abstract class SocketFuzzTarget extends FuzzTarget {
     protected static Map<String, Object> configuration(String name, Path socket) {
         return new HashMap<>(
                 Map.of(
-                        "felix.fileinstall.filename",
+                        "patchbay.config.file",
                         "file:/etc/" + name + ".cfg",
                         "port",
                         "-1",

@@ -24,7 +24,9 @@ import java.util.regex.Pattern;
  * SettingsBinder} binds to records. May block on file I/O.
  */
 public final class ComponentConfig {
-    private static final String FILE = "felix.fileinstall.filename";
+    /** The property that holds the {@code file:} URI of a component's configuration file. */
+    public static final String FILE = "patchbay.config.file";
+
     private static final String SERVICE_PID = "service.pid";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^}]*)}");
@@ -77,8 +79,7 @@ public final class ComponentConfig {
 
     /**
      * Like {@link #load}, for a {@code .cfg} file. Also rejects a <code>${NAME}</code> placeholder
-     * that does not name a system property, because Felix File Install, which loads these files in
-     * the router, replaces it with an empty string.
+     * that does not name a system property, because the router replaces it with an empty string.
      */
     public static Map<String, String> loadCfg(Path file) {
         Map<String, String> values = load(file);

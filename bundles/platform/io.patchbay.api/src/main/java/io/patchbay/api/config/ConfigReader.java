@@ -377,9 +377,8 @@ public final class ConfigReader {
         }
     }
 
-    /** File Install decodes a file as ISO 8859-1, which turns the mark into three characters. */
     private static boolean startsWithByteOrderMark(String key) {
-        return key.startsWith("\uFEFF") || key.startsWith("ï»¿");
+        return key.startsWith("\uFEFF");
     }
 
     /**

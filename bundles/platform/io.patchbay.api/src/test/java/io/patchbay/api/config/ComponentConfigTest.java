@@ -10,7 +10,7 @@ import java.util.Map;
 
 class ComponentConfigTest {
     private static final String PID = "com.example.thing";
-    private static final String FILE = "felix.fileinstall.filename";
+    private static final String FILE = "patchbay.config.file";
 
     @ParameterizedTest
     @CsvSource({

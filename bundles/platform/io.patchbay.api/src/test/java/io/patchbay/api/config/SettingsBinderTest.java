@@ -18,7 +18,7 @@ import java.util.Optional;
 
 class SettingsBinderTest {
     private static final String PID = "com.example.thing";
-    private static final String FILE = "felix.fileinstall.filename";
+    private static final String FILE = "patchbay.config.file";
     private static final Path BASE = Path.of("/base");
 
     enum Mode {

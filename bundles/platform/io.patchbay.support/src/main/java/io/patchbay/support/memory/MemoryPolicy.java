@@ -105,6 +105,12 @@ public enum MemoryPolicy {
     /** The same tasks. Further messages are refused before they reach this. */
     LOOP_QUEUES_LIMIT(Kind.CHARGED, 1, 2),
 
+    /** The compiled APIs of the gateway. Further ones are refused. */
+    APIS(Kind.CHARGED, 2, 5),
+
+    /** The HTTP services, and again the relays. Further ones are refused. */
+    SPECIFICATIONS(Kind.CHARGED, 1, 4),
+
     /** The buffers of all bridge mappings and their broker clients. */
     BRIDGES(Kind.CHARGED, 1, 2),
     /** The objects of idle mappings. Further mappings are not started. */

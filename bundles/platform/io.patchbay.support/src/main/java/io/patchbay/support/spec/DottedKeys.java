@@ -2,9 +2,9 @@ package io.patchbay.support.spec;
 
 import io.patchbay.api.config.ConfigException;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Converts the dotted keys of a {@code .cfg} file to a tree of maps. */
 public final class DottedKeys {
@@ -21,7 +21,7 @@ public final class DottedKeys {
      */
     public static Map<String, Object> toTree(Map<String, ?> properties, String prefix) {
         var tree = new TreeMap<String, Object>();
-        var sections = new TreeSet<String>();
+        var sections = new TreeMap<String, Map<String, Object>>();
         properties.forEach(
                 (key, value) -> {
                     if (key.startsWith(prefix)) {
@@ -29,12 +29,16 @@ public final class DottedKeys {
                         if (dot < 0) {
                             tree.put(key.substring(prefix.length()), value.toString().strip());
                         } else {
-                            sections.add(key.substring(prefix.length(), dot));
+                            sections.computeIfAbsent(
+                                            key.substring(prefix.length(), dot),
+                                            name -> new HashMap<>())
+                                    .put(key, value);
                         }
                     }
                 });
-        for (String name : sections) {
-            Map<String, Object> section = toTree(properties, prefix + name + ".");
+        for (var keys : sections.entrySet()) {
+            String name = keys.getKey();
+            Map<String, Object> section = toTree(keys.getValue(), prefix + name + ".");
             Object value = tree.put(name, section);
             if (value != null && section.put(ENABLED, value) != null) {
                 throw new ConfigException(

@@ -93,7 +93,7 @@ public final class SpecConfiguration implements AutoCloseable {
     private Map<String, String> asWritten(
             Map<String, String> keys, Map<String, Object> properties) {
         var written = new TreeMap<>(keys);
-        if (properties.get("felix.fileinstall.filename") instanceof String file
+        if (properties.get(ComponentConfig.FILE) instanceof String file
                 && file.matches("file:/.*\\.cfg")) {
             Map<String, String> texts = ComponentConfig.load(new File(URI.create(file)).toPath());
             for (String key : keys.keySet()) {
@@ -116,6 +116,7 @@ public final class SpecConfiguration implements AutoCloseable {
     public synchronized void update(Map<String, String> keys, Map<String, Object> properties) {
         ownership.withdraw();
         Map<String, Object> documents = parser.apply(keys);
+        repository.requireRoomForFile(documents);
         repository.parseAll(file, documents);
         if (!documents.isEmpty() || !isFileMissing(properties)) {
             var effective = ConfigReader.of(documents);

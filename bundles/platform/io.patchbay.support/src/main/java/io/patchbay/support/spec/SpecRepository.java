@@ -10,6 +10,7 @@ import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;
 import io.patchbay.spi.store.Store;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -57,6 +58,13 @@ public final class SpecRepository<T> {
     private Map<String, Object> declared = Map.of();
     private Map<String, String> invalid = Map.of();
 
+    /** What each valid specification was parsed from, so that a change parses no others. */
+    private volatile Map<String, Parsed<T>> parsed = Map.of();
+
+    private long bytesPerSpec;
+
+    private record Parsed<T>(@Nullable Object json, UnknownKeyPolicy policy, T spec) {}
+
     /** The errors of the records that are corrupt or not JSON, and so have no document. */
     private Map<String, String> unreadable = Map.of();
 
@@ -78,6 +86,57 @@ public final class SpecRepository<T> {
         this.kind = kind;
         this.map = map;
         this.parser = (json, unknownKeys) -> parser.apply(requireResolved(json), unknownKeys);
+    }
+
+    /**
+     * Makes this repository refuse specifications beyond {@link MemoryPolicy#SPECIFICATIONS}. Call
+     * it before any other method.
+     *
+     * @param bytes the heap that a running specification takes apart from its document
+     */
+    public SpecRepository<T> limitedBy(long bytes) {
+        bytesPerSpec = bytes;
+        return this;
+    }
+
+    /**
+     * Throws a {@link ConfigException} if a change to these documents grows them beyond the limit.
+     */
+    private void requireRoom(Map<String, Object> changed) {
+        long bytes = bytesPerSpec == 0 ? 0 : estimateBytes(changed);
+        long limit = MemoryPolicy.SPECIFICATIONS.bytes();
+        if (bytes > limit && bytes > estimateBytes(documents)) {
+            throw new ConfigException(
+                    "%d %ss would take about %d MiB, but this node's heap allows %d MiB; remove some, or increase the heap"
+                            .formatted(
+                                    changed.size(),
+                                    kind,
+                                    Math.ceilDiv(bytes, 1 << 20),
+                                    limit >> 20));
+        }
+    }
+
+    /** A document is also held with its variables resolved, and in parsed form. */
+    private long estimateBytes(Map<String, Object> all) {
+        return all.size() * bytesPerSpec + 3 * DecodeBudget.sizeOf(all);
+    }
+
+    private void requireRoom(String name, Object json) {
+        var changed = new HashMap<>(documents);
+        changed.put(name, json);
+        try {
+            requireRoom(changed);
+        } catch (ConfigException e) {
+            throw ManagementError.exception(ManagementError.INVALID_VALUE, e.getMessage());
+        }
+    }
+
+    /** Throws a {@link ConfigException} unless there is room for a new version of the file. */
+    void requireRoomForFile(Map<String, Object> file) {
+        var changed = new HashMap<>(documents);
+        changed.keySet().removeAll(declarations.keySet());
+        changed.putAll(file);
+        requireRoom(changed);
     }
 
     private static ConfigReader requireResolved(ConfigReader json) {
@@ -199,6 +258,7 @@ public final class SpecRepository<T> {
         var names = new HashSet<>(documents.keySet());
         declared.keySet().stream().filter(this::hasKey).map(this::nameOf).forEach(names::add);
         var specs = new HashMap<String, T>();
+        var sources = new HashMap<String, Parsed<T>>();
         var errors = new HashMap<String, String>();
         for (String name : names) {
             String key = key(name);
@@ -210,13 +270,23 @@ public final class SpecRepository<T> {
             }
             try {
                 var reader = ConfigReader.of(key, json == null ? null : resolve(name, json));
-                specs.put(name, Quarantine.attempt(() -> parser.apply(reader, policy)));
+                T spec = Quarantine.attempt(() -> parseIfChanged(name, reader, policy));
+                specs.put(name, spec);
+                sources.put(name, new Parsed<>(reader.value(), policy, spec));
             } catch (ConfigException e) {
                 errors.put(name, e.getMessage());
             }
         }
         stored = specs;
+        parsed = sources;
         invalid = errors;
+    }
+
+    private T parseIfChanged(String name, ConfigReader reader, UnknownKeyPolicy policy) {
+        Parsed<T> known = parsed.get(name);
+        return known != null && known.policy == policy && Objects.equals(known.json, reader.value())
+                ? known.spec
+                : parser.apply(reader, policy);
     }
 
     /** Returns the stored specifications that the last {@link #refresh} could not load. */
@@ -277,6 +347,7 @@ public final class SpecRepository<T> {
         if (all().containsKey(name)) {
             throw error(ManagementError.ALREADY_EXISTS, name, "already exists");
         }
+        requireRoom(name, json);
         var changes = new ArrayList<>(List.of(putChange(name, conceal(name, json))));
         relatedMaps.forEach(each -> changes.add(Change.remove(each, name)));
         return store.commit(changes);
@@ -284,6 +355,7 @@ public final class SpecRepository<T> {
 
     /** Stores or replaces a specification, which keeps the keys that a newer release has added. */
     public CompletionStage<Void> put(Store store, String name, Object json) {
+        requireRoom(name, json);
         return store.commit(List.of(putChange(name, conceal(name, withUnknownKeys(name, json)))));
     }
 

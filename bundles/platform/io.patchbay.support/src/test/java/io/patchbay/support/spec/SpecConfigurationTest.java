@@ -38,7 +38,7 @@ class SpecConfigurationTest {
         Path file = Files.writeString(directory.resolve("items.cfg"), text);
         configuration.update(
                 Map.of("x.password", password, "x.host", host),
-                Map.of("felix.fileinstall.filename", file.toFile().toURI().toString()));
+                Map.of("patchbay.config.file", file.toFile().toURI().toString()));
     }
 
     private String stored() {

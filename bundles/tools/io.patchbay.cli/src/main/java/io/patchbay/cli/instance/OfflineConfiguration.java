@@ -190,7 +190,7 @@ final class OfflineConfiguration {
         try {
             var properties =
                     new HashMap<String, Object>(
-                            Map.of("felix.fileinstall.filename", file.toFile().toURI().toString()));
+                            Map.of(ComponentConfig.FILE, file.toFile().toURI().toString()));
             read(file, Map.of())
                     .settings
                     .forEach((key, setting) -> properties.put(key, setting.value));

@@ -36,7 +36,7 @@ public final class ListenerFixture implements AutoCloseable {
     /** Builds properties from alternating keys and values, with defaults for host and port. */
     static Map<String, Object> properties(Object... settings) {
         var properties = new HashMap<String, Object>();
-        properties.put("felix.fileinstall.filename", "file:/etc/io.patchbay.http-public.cfg");
+        properties.put("patchbay.config.file", "file:/etc/io.patchbay.http-public.cfg");
         properties.put("host", "127.0.0.1");
         properties.put("port", "0");
         for (int i = 0; i < settings.length; i += 2) {

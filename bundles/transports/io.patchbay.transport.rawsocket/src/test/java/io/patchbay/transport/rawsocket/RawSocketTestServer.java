@@ -58,7 +58,7 @@ final class RawSocketTestServer implements AutoCloseable {
         properties.put("host", "127.0.0.1");
         properties.put("port", "0");
         properties.put(
-                "felix.fileinstall.filename", "file:/etc/io.patchbay.transport.rawsocket-test.cfg");
+                "patchbay.config.file", "file:/etc/io.patchbay.transport.rawsocket-test.cfg");
         properties.putAll(pairs(settings));
         return properties;
     }

@@ -31,11 +31,10 @@ final class WebSocketTestServer implements AutoCloseable {
      */
     WebSocketTestServer(ConnectionAcceptor acceptor, String... settings) {
         var http = new HashMap<String, Object>();
-        http.put("felix.fileinstall.filename", "file:/etc/io.patchbay.http-public.cfg");
+        http.put("patchbay.config.file", "file:/etc/io.patchbay.http-public.cfg");
         http.put("host", "127.0.0.1");
         http.put("port", "0");
-        properties.put(
-                "felix.fileinstall.filename", "file:/etc/io.patchbay.transport.websocket.cfg");
+        properties.put("patchbay.config.file", "file:/etc/io.patchbay.transport.websocket.cfg");
         pairs(settings)
                 .forEach(
                         (key, value) -> {

@@ -33,8 +33,7 @@ final class LongPollTestServer implements AutoCloseable {
      */
     LongPollTestServer(Map<String, Object> http, ConnectionAcceptor acceptor, String... settings) {
         var listenerProperties = new HashMap<>(http);
-        listenerProperties.put(
-                "felix.fileinstall.filename", "file:/etc/io.patchbay.http-public.cfg");
+        listenerProperties.put("patchbay.config.file", "file:/etc/io.patchbay.http-public.cfg");
         listenerProperties.put("host", "127.0.0.1");
         listenerProperties.put("port", "0");
         listener = new HttpListener(loops, listenerProperties);

@@ -17,7 +17,7 @@ final class SseTestServer implements AutoCloseable {
             new HttpListener(
                     loops,
                     Map.of(
-                            "felix.fileinstall.filename", "file:/etc/io.patchbay.http-public.cfg",
+                            "patchbay.config.file", "file:/etc/io.patchbay.http-public.cfg",
                             "host", "127.0.0.1",
                             "port", "0"));
     private final HttpTransport<?> transport;
