@@ -59,6 +59,9 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
 
     private static final Logger LOG = LoggerFactory.getLogger(RelayComponent.class);
 
+    /** The sessions and the connection of an idle relay. */
+    private static final long RELAY_BYTES = 48 * 1024;
+
     /** The serializers for connections to remote routers, in order of preference. */
     private static final List<String> PREFERRED_FORMATS = List.of("msgpack", "cbor", "json");
 
@@ -238,6 +241,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     }
 
     static SpecRepository<RelaySpec> newRepository(Path base) {
-        return new SpecRepository<>("relay", "relays", new RelaySpecReader(base)::read);
+        return new SpecRepository<>("relay", "relays", new RelaySpecReader(base)::read)
+                .limitedBy(RELAY_BYTES);
     }
 }

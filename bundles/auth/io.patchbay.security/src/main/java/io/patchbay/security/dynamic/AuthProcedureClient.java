@@ -10,6 +10,8 @@ import io.patchbay.spi.realm.Feature;
 import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.realm.RealmSecurity;
 import io.patchbay.spi.relay.RelayOptions;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
@@ -38,6 +40,7 @@ import java.util.function.Function;
  */
 public final class AuthProcedureClient {
     private static final int MAX_LOGGED_PROCEDURES = 1_000;
+    private static final int MAX_MESSAGE_LENGTH = 500;
     private static final int MAX_RESULT_BYTES = 256 << 10;
 
     private final RateLimitedLog log =
@@ -45,18 +48,28 @@ public final class AuthProcedureClient {
                     LoggerFactory.getLogger(AuthProcedureClient.class), 1, MAX_LOGGED_PROCEDURES);
     private final Map<Uri, LocalSession> sessionsByRealm = new ConcurrentHashMap<>();
     private final Map<Uri, Integer> inFlightByRealm = new ConcurrentHashMap<>();
+    private final Map<Callee, Integer> inFlightByCallee = new ConcurrentHashMap<>();
+    private final ProblemReporter problems = new ProblemReporter();
     private final LongAdder requests = new LongAdder();
     private final LongAdder overloaded = new LongAdder();
     private final LongAdder errors = new LongAdder();
     private volatile Limits limits;
     private volatile @Nullable LocalSessions sessions;
 
+    private record Callee(Uri clientRealm, Uri procedure) {
+        @Override
+        public String toString() {
+            return procedure + " (" + clientRealm + ")";
+        }
+    }
+
     /** The limits for calls. */
     public record Limits(
             @Setting(key = "dynamic.calls.max", byDefault = "1000", min = "1", max = "10000000")
                     @Description(
                             "Maximum number of in-flight calls to dynamic authenticators and"
-                                    + " authorizers, per realm.")
+                                    + " authorizers, per realm. One procedure gets at most three quarters"
+                                    + " of what the others leave.")
                     int maxInFlight,
             @Setting(key = "dynamic.timeout", byDefault = "5s", min = "1ms", max = "3h")
                     @Description("Timeout for dynamic authenticators and authorizers.")
@@ -80,6 +93,7 @@ public final class AuthProcedureClient {
     /** Unbinds the service and closes all internal sessions. */
     public void disconnect() {
         sessions = null;
+        problems.replaceAll(ProblemKind.AUTH_PROCEDURE_FAILING, Map.of());
         sessionsByRealm.keySet().forEach(this::closeSession);
     }
 
@@ -103,8 +117,15 @@ public final class AuthProcedureClient {
             Uri clientRealm, RealmSecurity realm, Uri procedure, Payload payload) {
         Limits currentLimits = limits;
         long timeoutMs = currentLimits.timeout().toMillis();
-        if (inFlightByRealm.merge(clientRealm, 1, Integer::sum) > currentLimits.maxInFlight()) {
-            release(clientRealm);
+        var callee = new Callee(clientRealm, procedure);
+        int own = inFlightByCallee.merge(callee, 1, Integer::sum) - 1;
+        int free =
+                currentLimits.maxInFlight()
+                        - inFlightByRealm.merge(clientRealm, 1, Integer::sum)
+                        + 1;
+        // A procedure that does not answer must leave room for the others.
+        if (own >= 3 * free) {
+            release(callee);
             overloaded.increment();
             return unavailable(
                     "too many dynamic auth calls in flight (limit %d)"
@@ -116,7 +137,7 @@ public final class AuthProcedureClient {
                 session == null
                         ? unavailable("no internal session is available for dynamic auth calls")
                         : call(session, realm, procedure, payload, timeoutMs);
-        response.whenComplete((result, failure) -> release(clientRealm));
+        response.whenComplete((result, failure) -> release(callee));
         return response.copy()
                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
                 .whenComplete((result, failure) -> countFailure(failure));
@@ -142,13 +163,23 @@ public final class AuthProcedureClient {
         }
     }
 
-    private void release(Uri clientRealm) {
+    private void release(Callee callee) {
+        inFlightByCallee.computeIfPresent(callee, (key, count) -> count == 1 ? null : count - 1);
         inFlightByRealm.computeIfPresent(
-                clientRealm, (realm, count) -> count == 1 ? null : count - 1);
+                callee.clientRealm, (key, count) -> count == 1 ? null : count - 1);
     }
 
-    /** Logs a failure, limited to one warning per procedure per minute. */
-    void logFailure(Uri realm, Uri procedure, String message) {
+    /** Reports that a procedure has given a valid answer, which may be a denial. */
+    void reportSuccess(Uri realm, Uri procedure) {
+        problems.clear(ProblemKind.AUTH_PROCEDURE_FAILING, new Callee(realm, procedure).toString());
+    }
+
+    /** Reports a failure, and logs at most one per procedure per minute. */
+    void reportFailure(Uri realm, Uri procedure, String message) {
+        problems.reportFailure(
+                ProblemKind.AUTH_PROCEDURE_FAILING,
+                new Callee(realm, procedure).toString(),
+                message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)));
         log.atWarn(procedure)
                 .log("Dynamic auth procedure {} in realm {} failed; {}", procedure, realm, message);
     }

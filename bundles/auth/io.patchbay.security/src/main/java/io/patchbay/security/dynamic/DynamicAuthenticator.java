@@ -98,7 +98,12 @@ public final class DynamicAuthenticator {
                         request.realm(), request.authid(), config.defaultRole());
         return procedureClient
                 .call(request.realm(), host, config.procedure(), request.payload())
-                .thenApply(result -> Optional.of(parser.parse(result)))
+                .thenApply(
+                        result -> {
+                            DynamicAuthResult parsed = parser.parse(result);
+                            procedureClient.reportSuccess(request.realm(), config.procedure());
+                            return Optional.of(parsed);
+                        })
                 .exceptionally(failure -> handleFailure(request.realm(), config, failure));
     }
 
@@ -112,7 +117,10 @@ public final class DynamicAuthenticator {
         }
         if (!(cause instanceof WampException error) || CRASHES.contains(error.error())) {
             warn(realm, config, String.valueOf(cause));
-        } else if (!error.error().equals(WampError.AUTHENTICATION_FAILED)) {
+            return Optional.empty();
+        }
+        procedureClient.reportSuccess(realm, config.procedure());
+        if (!error.error().equals(WampError.AUTHENTICATION_FAILED)) {
             String text = error.text();
             String message = text.isEmpty() ? JoinDecision.AUTHENTICATION_FAILED.message() : text;
             throw new LoginRejectedException(new JoinDecision.Rejected(error.error(), message));
@@ -126,7 +134,7 @@ public final class DynamicAuthenticator {
 
     /** Logs, with a rate limit, why a client is rejected. */
     public void warn(Uri realm, AuthenticatorConfig config, String reason) {
-        procedureClient.logFailure(
+        procedureClient.reportFailure(
                 realm, config.procedure(), "rejecting authentication: " + reason);
     }
 }

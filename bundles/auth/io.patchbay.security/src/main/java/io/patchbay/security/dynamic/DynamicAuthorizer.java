@@ -120,6 +120,11 @@ public final class DynamicAuthorizer {
                         result ->
                                 AuthProcedureClient.parse(
                                         realm.uri(), result, args -> parseAndCache(key, args)))
+                .thenApply(
+                        decision -> {
+                            procedureClient.reportSuccess(realm.uri(), procedure);
+                            return decision;
+                        })
                 .exceptionally(failure -> handleFailure(key, failure))
                 .toCompletableFuture();
     }
@@ -186,7 +191,7 @@ public final class DynamicAuthorizer {
     }
 
     private AuthorizerDecision handleFailure(CacheKey key, Throwable failure) {
-        procedureClient.logFailure(
+        procedureClient.reportFailure(
                 key.realm(),
                 key.procedure(),
                 "denying authorization: " + WampException.unwrap(failure));

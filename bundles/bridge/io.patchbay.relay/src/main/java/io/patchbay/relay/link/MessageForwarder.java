@@ -181,7 +181,7 @@ final class MessageForwarder {
     private void onResponse(Uri topic, Message response) {
         if (response instanceof Message.Error error) {
             onRejected(topic, error.error());
-        } else if (!shared.rejections.summary().isEmpty()) {
+        } else if (!shared.rejections.isEmpty()) {
             shared.rejections.remove(PUBLISHING + topic);
         }
     }

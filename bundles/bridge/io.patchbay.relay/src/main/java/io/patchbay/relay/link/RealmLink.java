@@ -110,7 +110,7 @@ public final class RealmLink {
         this.context = context;
         this.loop = context.transport().loop();
         this.name = relay.name() + " (" + realm.uri() + ")";
-        this.rejectionLog = new RejectionLog(name);
+        this.rejectionLog = new RejectionLog(name, problems);
         MemoryBudget memory = NodeMemory.SHARED.realm(realm.uri());
         this.offlineBuffer = new OfflineBuffer(relay.outage().bytesMax(), memory);
         this.localClient = new RelayClient(loop, memory);

@@ -2,6 +2,7 @@ package io.patchbay.relay.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.wamp.Dict;
@@ -41,7 +42,7 @@ class MessageForwarderTest {
                             Runnable::run,
                             new ForwardingOptions(42),
                             counters,
-                            new RejectionLog("test")));
+                            new RejectionLog("test", new ProblemReporter())));
 
     @BeforeEach
     void open() {

@@ -94,7 +94,22 @@ public enum ProblemKind {
     RECORD_QUARANTINED(Severity.WARNING, "delete or replace the records; the log has the reasons"),
 
     /** A stored gateway API is not served, or only in part. Subject: its ID. */
-    API_FAILED(Severity.WARNING, "correct the API, or install the plug-in that it needs"),
+    API_FAILED(
+            Severity.WARNING,
+            "correct the API, or provide the realm, plug-in or memory that it needs"),
+
+    /** The latest request to an upstream server of an API failed. Subject: the server. */
+    UPSTREAM_FAILING(
+            Severity.WARNING,
+            "check the server and the settings of the APIs that 'patchbay api upstreams' lists for it"),
+
+    /** An HTTP service is not registered, or its latest request failed. Subject: its name. */
+    HTTP_SERVICE_FAILING(
+            Severity.WARNING,
+            "check the service's server and base_url, and that its realm exists and no other callee has its procedures; it continues by itself"),
+
+    /** The latest call of a dynamic authenticator or authorizer failed. Subject: the procedure. */
+    AUTH_PROCEDURE_FAILING(Severity.WARNING, "check the client that registers the procedure"),
 
     /** A bundle was rejected, has failed or cannot start. Subject: its symbolic name. */
     BUNDLE_FAILED(Severity.WARNING, "replace or remove the jar; see 'patchbay bundle list'"),
@@ -135,6 +150,11 @@ public enum ProblemKind {
 
     /** A relay cannot reach its remote router. Subject: the relay and its realm. */
     RELAY_DOWN(Severity.WARNING, "check the remote router and the settings of the relay"),
+
+    /** A router refuses requests of a relay. Subject: the relay and its realm. */
+    RELAY_REJECTED(
+            Severity.WARNING,
+            "check the grants of the relay on the remote router, or narrow its routes"),
 
     /** The latest fetch from a JWT issuer or OpenID provider failed. Subject: the document. */
     ISSUER_UNAVAILABLE(Severity.WARNING, "check the identity provider and its connection settings"),

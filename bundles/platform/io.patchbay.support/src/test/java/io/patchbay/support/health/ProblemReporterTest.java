@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 class ProblemReporterTest {
     private final ProblemReporter reporter = new ProblemReporter();
@@ -29,6 +30,26 @@ class ProblemReporterTest {
 
         assertThat(reporter.problems())
                 .containsExactly(new Problem(CONFIG_REJECTED, "a.cfg", "second", first.since()));
+    }
+
+    @Test
+    void listsFailureWhileItLastsAndIsRepeated() {
+        var seconds = new AtomicLong();
+        try (var failures = new ProblemReporter(() -> seconds.get() * 1_000_000_000)) {
+            failures.reportFailure(CONFIG_REJECTED, "a", "first");
+            assertThat(failures.problems()).isEmpty();
+            assertThat(failures.message(CONFIG_REJECTED, "a")).hasValue("first");
+
+            seconds.set(5);
+            failures.reportFailure(CONFIG_REJECTED, "a", "second");
+            assertThat(failures.problems()).hasSize(1);
+
+            seconds.set(304);
+            assertThat(failures.problems()).hasSize(1);
+            seconds.set(305);
+            assertThat(failures.message(CONFIG_REJECTED, "a")).isEmpty();
+            assertThat(failures.problems()).isEmpty();
+        }
     }
 
     @Test
