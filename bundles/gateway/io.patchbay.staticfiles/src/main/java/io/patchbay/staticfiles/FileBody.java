@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 /** Publishes a range of a file, reading each chunk only when it is requested. */
 record FileBody(StaticFile file, ByteRange range, Executor executor)
         implements Flow.Publisher<ByteBuffer> {
-    static final int CHUNK_BYTES = 32 * 1024;
+    static final int CHUNK_BYTES = 16 * 1024;
 
     @Override
     public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {

@@ -144,6 +144,11 @@ public final class ChannelMemoryAccount {
         return meter != null && meter.account.isShed();
     }
 
+    /** Returns the part of the charge that is neither input nor output. */
+    public long overheadBytes() {
+        return overhead + tlsBytes;
+    }
+
     /** Adds memory that a handler holds, or subtracts it again if the amount is negative. */
     public void adjust(long bytes) {
         overhead += bytes;

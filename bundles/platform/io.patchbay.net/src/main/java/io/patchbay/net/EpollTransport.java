@@ -8,7 +8,6 @@ import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.patchbay.net.IoTransport.RemainingInput;
 
 import org.slf4j.LoggerFactory;
 

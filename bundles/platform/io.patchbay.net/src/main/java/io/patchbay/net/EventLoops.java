@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The event loops shared by all connections, with one thread each. The same loops also accept
@@ -63,8 +62,8 @@ public final class EventLoops implements MetricSource {
     private final LiveSettings<NetSettings> liveSettings = new LiveSettings<>(NetSettings.class);
     private final NetSettings settings;
     private final MemoryBudget unauthenticatedBudget;
-    private final AtomicInteger connections = new AtomicInteger();
-    private final int maxConnections = HostLimits.maxConnections();
+    private final ConnectionLimiter connections =
+            new ConnectionLimiter(HostLimits.maxConnections());
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
@@ -169,16 +168,9 @@ public final class EventLoops implements MetricSource {
         }
     }
 
-    /**
-     * Counts a connection of any listener, and returns by how many the connections exceed what the
-     * file descriptors allow; not positive if they fit.
-     */
-    int countConnection() {
-        return connections.incrementAndGet() - maxConnections;
-    }
-
-    void uncountConnection() {
-        connections.decrementAndGet();
+    /** Returns the limiter that all listeners and HTTP clients share. */
+    public ConnectionLimiter connectionLimiter() {
+        return connections;
     }
 
     /** Makes an accepted channel close when its peer becomes unreachable. */

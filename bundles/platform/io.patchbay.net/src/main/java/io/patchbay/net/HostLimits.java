@@ -36,7 +36,7 @@ final class HostLimits {
         }
     }
 
-    /** Leaves descriptors for files, outbound connections, administrators and other nodes. */
+    /** Leaves descriptors for files, brokers, administrators and other nodes. */
     static int maxConnections(long descriptors) {
         long reserve = Math.clamp(descriptors / 16, 512, 16_384);
         return Math.clamp(Math.max(descriptors - reserve, descriptors / 2), 1, Integer.MAX_VALUE);

@@ -1,6 +1,5 @@
 package io.patchbay.net;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
@@ -10,7 +9,6 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -44,12 +42,6 @@ record IoTransport(
         Consumer<Channel> exposeWriteProgress,
         BiConsumer<Channel, Duration> detectDeadPeer,
         Function<Channel, Optional<RemainingInput>> remainingInput) {
-
-    /** The unread input of a socket whose peer has closed. Reading it never blocks. */
-    interface RemainingInput {
-        /** Reads into an empty, direct buffer, which stays empty at the end of the input. */
-        void readInto(ByteBuf buffer) throws IOException;
-    }
 
     /** Returns the JDK NIO transport, which is available on all platforms. */
     static IoTransport nio() {

@@ -23,7 +23,6 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +112,7 @@ public abstract class NettyConnection implements SharingConnection {
     private int partialFrameBytes;
 
     /** Is set if the peer has closed its side while reading was paused. */
-    private IoTransport.@Nullable RemainingInput remainingInput;
+    private @Nullable RemainingInput remainingInput;
 
     private int probingReads;
 
@@ -572,7 +571,7 @@ public abstract class NettyConnection implements SharingConnection {
     }
 
     /** Stops the output, because the peer would answer it with a reset. */
-    private void onPeerClosed(IoTransport.RemainingInput input) {
+    private void onPeerClosed(RemainingInput input) {
         remainingInput = input;
         flushLater(); // lifts the pauses that wait for the output to drain
         FrameHandler frames = channel.pipeline().get(FrameHandler.class);
@@ -582,24 +581,9 @@ public abstract class NettyConnection implements SharingConnection {
     }
 
     /** Reads until the connection is paused again, or closes it at the end of the input. */
-    private void readRemaining(IoTransport.RemainingInput input) {
+    private void readRemaining(RemainingInput input) {
         while (reading && channel.isActive()) {
-            ByteBuf buffer =
-                    channel.alloc()
-                            .directBuffer(
-                                    Math.min(turnReadLimit(), SharedReadBufferAllocator.BYTES));
-            try {
-                input.readInto(buffer);
-            } catch (IOException e) {
-                channel.pipeline().fireExceptionCaught(e);
-            }
-            if (buffer.isReadable()) {
-                channel.pipeline().fireChannelRead(buffer).fireChannelReadComplete();
-            } else {
-                buffer.release();
-                channel.close();
-                return;
-            }
+            input.read(channel, Math.min(turnReadLimit(), SharedReadBufferAllocator.BYTES));
         }
     }
 

@@ -120,8 +120,8 @@ public final class NettyLoop implements EventLoopExecutor, IncrementalTaskQueue.
                                 : readBuffer));
     }
 
-    /** See {@link IoTransport#remainingInput}. */
-    Optional<IoTransport.RemainingInput> remainingInput(Channel channel) {
+    /** Returns the unread input of a channel whose peer has closed it, if Netty cannot pause it. */
+    public Optional<RemainingInput> remainingInput(Channel channel) {
         return transport.remainingInput().apply(channel);
     }
 

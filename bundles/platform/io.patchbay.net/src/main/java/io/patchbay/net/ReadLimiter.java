@@ -2,6 +2,7 @@ package io.patchbay.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
@@ -21,6 +22,12 @@ public final class ReadLimiter implements RecvByteBufAllocator {
 
     ReadLimiter(RecvByteBufAllocator buffers) {
         this.buffers = buffers;
+    }
+
+    /** Makes a channel read into buffers of at most that size. Call it before the first read. */
+    public static void install(Channel channel, int maxBufferBytes) {
+        var buffers = new AdaptiveRecvByteBufAllocator(64, 2048, maxBufferBytes);
+        channel.config().setRecvByteBufAllocator(new ReadLimiter(buffers));
     }
 
     /**

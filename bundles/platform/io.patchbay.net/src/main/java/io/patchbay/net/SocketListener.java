@@ -333,7 +333,7 @@ public final class SocketListener implements AutoCloseable {
         ListenerSettings settings = configuration.settings;
         loops.transport().exposeWriteProgress().accept(channel);
         int count = connections.incrementAndGet();
-        int beyondDescriptors = loops.countConnection();
+        int beyondDescriptors = loops.connectionLimiter().onAccepted();
         channel.closeFuture().addListener(onConnectionClosed);
         socket.connections.add(channel);
         int excess =
@@ -376,7 +376,7 @@ public final class SocketListener implements AutoCloseable {
 
     private void uncountConnection() {
         connections.decrementAndGet();
-        loops.uncountConnection();
+        loops.connectionLimiter().onAcceptedClosed();
     }
 
     /**

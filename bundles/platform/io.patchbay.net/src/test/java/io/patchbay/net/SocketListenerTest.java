@@ -79,7 +79,7 @@ class SocketListenerTest {
         assertThat(HostLimits.maxConnections(20_000)).isBetween(18_000, 19_000);
         assertThat(HostLimits.maxConnections(256)).isEqualTo(128);
         assumeTrue(HostLimits.maxConnections() < 10_000_000, "the descriptors are not limited");
-        while (loops.countConnection() < 0) {
+        while (loops.connectionLimiter().onAccepted() < 0) {
             // Other listeners use up the descriptors.
         }
 

@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.IntConsumer;
 
 /**
  * A push-style body for {@link HttpResponse#streamed}. Chunks that the client has not read yet are
@@ -19,6 +20,7 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
     private Flow.@Nullable Subscriber<? super ByteBuffer> downstream;
     private @Nullable Throwable failure;
     private @Nullable CompletableFuture<Void> drained;
+    private volatile IntConsumer backlogListener = bytes -> {};
     private long demand;
     private int queuedBytes;
     private boolean isSubscribed;
@@ -48,7 +50,17 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
             queuedBytes += chunk.length;
         }
         drain();
+        backlogListener.accept(waitingBytes());
         return true;
+    }
+
+    /**
+     * Sets the listener that receives the {@link #waitingBytes} now and after each write, on the
+     * writer's thread. The HTTP listener uses it to charge them to the request.
+     */
+    public void onBacklog(IntConsumer listener) {
+        backlogListener = listener;
+        listener.accept(waitingBytes());
     }
 
     /** Returns the bytes that were written but not yet passed to the subscriber. */

@@ -106,6 +106,14 @@ public interface HttpExchange {
     void onAbort(Runnable task);
 
     /**
+     * Like {@link #onAbort}, but the task also runs when the response has been sent. Without a
+     * connection, it runs immediately.
+     */
+    default void onEnd(Runnable task) {
+        task.run();
+    }
+
+    /**
      * Returns whether a bundle is being deployed, or was when the request arrived, or the node is
      * shutting down. A route then responds with 503 instead of 404 to a path that it does not know.
      */

@@ -64,4 +64,10 @@ public record HttpResponse(
         all.addAll(second);
         return List.copyOf(all);
     }
+
+    /** Returns whether the header {@code content-type} announces server-sent events. */
+    public boolean isEventStream() {
+        List<String> type = headers.getOrDefault("content-type", List.of());
+        return !type.isEmpty() && type.getFirst().startsWith("text/event-stream");
+    }
 }

@@ -19,7 +19,9 @@ import javax.net.ssl.SSLContext;
  * configured headers, which replace those of the request, and a cached OAuth token. If the server
  * rejects an OAuth token with 401, a request without a streamed body is repeated once with a new
  * token. An {@linkplain ClientRequest#isRetryable idempotent} request is also repeated if a pooled
- * connection was stale. The names of response headers are in lower case.
+ * connection was stale. The names of response headers are in lower case. A connection is reused for
+ * at most a minute. The connections of all clients share a limit; see {@link
+ * OutboundException.Reason#OVERLOADED}.
  *
  * <p>Methods that return a future do not block. The callbacks of the future may run on an event
  * loop and must not block either. It fails with an {@link OutboundException}, and canceling it
@@ -28,8 +30,12 @@ import javax.net.ssl.SSLContext;
 @ProviderType
 public interface OutboundClient extends AutoCloseable {
     /**
-     * Sends a request and completes when the head of the response arrives, which must happen within
-     * the timeout. The body is a stream that the caller must consume or cancel.
+     * Sends a request and completes when the head of the response arrives. The body is a stream
+     * that the caller must consume or cancel.
+     *
+     * <p>The timeout limits how long the server may neither read nor send while it is awaited,
+     * until the response ends. It does not limit a wait for the request body before the response
+     * begins, nor a wait for the caller to consume the response.
      *
      * @throws IllegalArgumentException if the URI, the method or a header is invalid
      */

@@ -20,7 +20,7 @@ public final class OutboundException extends IOException {
         UNREACHABLE,
         /** The connection, including its handshakes, was not established in time. */
         CONNECT_TIMEOUT,
-        /** The response did not arrive in time. */
+        /** The server was silent for too long, or its response did not arrive in time. */
         TIMEOUT,
         /** No trusted CA has issued the server's certificate. */
         UNKNOWN_CA,
@@ -41,7 +41,11 @@ public final class OutboundException extends IOException {
         /** The response body exceeds its limit. */
         TOO_LARGE,
         /** The connection ended before the response was complete. */
-        CLOSED
+        CLOSED,
+        /** The streamed request body failed, or the server was waiting for it. */
+        REQUEST_BODY,
+        /** This node has no file descriptors to spare for another connection to the server. */
+        OVERLOADED
     }
 
     private final Reason reason;

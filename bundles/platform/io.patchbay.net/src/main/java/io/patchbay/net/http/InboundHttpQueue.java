@@ -25,6 +25,7 @@ public final class InboundHttpQueue {
     private final Channel channel;
     private final Handler handler;
     private boolean isDraining;
+    private boolean isReadByOwner;
     private long chargedBytes;
 
     public InboundHttpQueue(Channel channel, Handler handler) {
@@ -81,8 +82,13 @@ public final class InboundHttpQueue {
         }
     }
 
+    /** Leaves auto-read off from now on, because the owner reads the rest of the input itself. */
+    public void keepPaused() {
+        isReadByOwner = true;
+    }
+
     public void setAutoRead(boolean enabled) {
-        if (channel.isOpen() && channel.config().isAutoRead() != enabled) {
+        if (!isReadByOwner && channel.isOpen() && channel.config().isAutoRead() != enabled) {
             channel.config().setAutoRead(enabled);
         }
     }

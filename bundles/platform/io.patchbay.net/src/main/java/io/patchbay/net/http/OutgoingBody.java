@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Flow;
+import java.util.function.IntConsumer;
 
 /**
- * Writes a streamed request or response body, requesting one chunk at a time while the channel is
- * writable. The publisher may signal on any thread; everything else is confined to the event loop.
+ * Writes a streamed request or response body, requesting each chunk only when the socket has taken
+ * the previous one, so that a slow peer costs one chunk. The publisher may signal on any thread;
+ * everything else is confined to the event loop.
  */
 public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
     /** Bodies are written in slices of this size, so that a slow reader's progress is visible. */
@@ -57,6 +59,7 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
     private final @Nullable Compressor compressor;
     private long remainingBytes;
     private Flow.@Nullable Subscription subscription;
+    private long unwrittenBytes;
     private boolean isRequested;
     private boolean isTerminated;
 
@@ -87,12 +90,27 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
         }
     }
 
-    /** Requests the next chunk if the channel is writable and none is outstanding. */
-    public void requestIfWritable() {
-        if (subscription != null && !isRequested && !isTerminated && channel.isWritable()) {
+    /** Returns whether the body waits for the peer to read. */
+    public boolean isBlocked() {
+        return unwrittenBytes > 0;
+    }
+
+    /** Returns whether everything so far has been written, and the body has not ended. */
+    public boolean isAwaitingSource() {
+        return !isBlocked() && !isTerminated;
+    }
+
+    private void requestNext() {
+        if (subscription != null && !isRequested && !isTerminated && !isBlocked()) {
             isRequested = true;
             subscription.request(1);
         }
+    }
+
+    private void onWritten(int bytes) {
+        unwrittenBytes -= bytes;
+        callback.onWritten(bytes);
+        requestNext();
     }
 
     /** Cancels the subscription and ignores further chunks. */
@@ -113,7 +131,7 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
         if (isTerminated) {
             newSubscription.cancel();
         } else if (sendsBody) {
-            requestIfWritable();
+            requestNext();
         } else {
             cancel();
             callback.onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
@@ -169,22 +187,25 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
                     compressor == null
                             ? Unpooled.wrappedBuffer(chunk)
                             : Unpooled.wrappedBuffer(compressor.compressChunk(chunk));
-            writeSlices(channel, content, callback);
+            unwrittenBytes += content.readableBytes();
+            writeSlices(channel, content, this::onWritten);
             channel.flush();
         }
-        requestIfWritable();
-        callback.onProgress();
+        if (!isTerminated) {
+            callback.onProgress();
+        }
+        requestNext();
     }
 
     /** Writes and releases the content, without flushing. */
-    public static void writeSlices(Channel channel, ByteBuf content, Callback callback) {
+    public static void writeSlices(Channel channel, ByteBuf content, IntConsumer onWritten) {
         while (content.isReadable()) {
             int bytes = Math.min(content.readableBytes(), SLICE_BYTES);
             channel.write(new DefaultHttpContent(content.readRetainedSlice(bytes)))
                     .addListener(
                             done -> {
                                 if (done.isSuccess()) {
-                                    callback.onWritten(bytes);
+                                    onWritten.accept(bytes);
                                 }
                             });
         }

@@ -45,6 +45,7 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
     private final Consumer<Channel> onOpen;
     private final Consumer<Throwable> onFailure;
     private final HttpProxy.@Nullable Tunnel tunnel;
+    private Consumer<Channel> initializer = channel -> {};
     private State state = State.CONNECTING;
     private @Nullable Timer timer;
     private @Nullable Channel channel;
@@ -65,6 +66,12 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
         this.onOpen = onOpen;
         this.onFailure = onFailure;
         this.tunnel = route.newTunnel();
+    }
+
+    /** Sets a task that configures the channel before it connects. */
+    ChannelConnector initializedBy(Consumer<Channel> task) {
+        initializer = task;
+        return this;
     }
 
     /**
@@ -132,6 +139,7 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
     private void install(Channel opened, @Nullable SSLEngine created) {
         channel = opened;
         engine = created;
+        initializer.accept(opened);
         opened.pipeline().addLast(this);
     }
 

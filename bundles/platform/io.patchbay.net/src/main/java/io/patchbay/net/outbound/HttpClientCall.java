@@ -1,11 +1,7 @@
 package io.patchbay.net.outbound;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -100,11 +96,8 @@ record HttpClientCall(
                 isTls(uri) || headers.contains(HttpHeaderNames.UPGRADE));
     }
 
-    /**
-     * Returns the first message to write: the full request, or only its head if the body is
-     * streamed.
-     */
-    HttpRequest message(Route route) {
+    /** Returns the head of the request. */
+    HttpRequest head(Route route) {
         HttpMethod method = HttpMethod.valueOf(request.method());
         String target = target();
         HttpProxy proxy = route.proxy();
@@ -114,12 +107,7 @@ record HttpClientCall(
                 headers.set(HttpHeaderNames.PROXY_AUTHORIZATION, proxy.authorization());
             }
         }
-        if (request.stream().isPresent()) {
-            return new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, target, headers);
-        }
-        ByteBuf body = Unpooled.wrappedBuffer(request.body());
-        return new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, method, target, body, headers, EmptyHttpHeaders.INSTANCE);
+        return new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, target, headers);
     }
 
     private String target() {

@@ -1,7 +1,8 @@
 package io.patchbay.net.outbound;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -20,6 +21,9 @@ import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.net.Deadline;
 import io.patchbay.net.NettyChannels;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.ReadLimiter;
+import io.patchbay.net.RemainingInput;
 import io.patchbay.net.http.InboundHttpQueue;
 import io.patchbay.net.http.IncomingBody;
 import io.patchbay.net.http.OutgoingBody;
@@ -36,21 +40,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The client side of an HTTP/1.1 connection. Sends a request while concurrently receiving the
- * response, with back-pressure from the response's subscriber. Confined to the event loop unless
- * noted otherwise.
+ * response, with back-pressure from the response's subscriber. The timeout of a request measures
+ * silence; see {@link #restartTimeout}. Confined to the event loop unless noted otherwise.
  */
 final class HttpClientConnection extends ChannelInboundHandlerAdapter
         implements OutgoingBody.Callback, InboundHttpQueue.Handler {
     /** Shorter than typical server keep-alive timeouts, such as five seconds. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(4);
 
+    /** A new connection looks the name up again, so this bounds the delay of a DNS change. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(1);
+
+    /** One read is what a slow download holds in this connection. */
+    static final int READ_BYTES = 8 * 1024;
+
     private static final int MAX_HEAD_BYTES = 64 * 1024;
     private static final byte[] EMPTY = {};
 
     private final Channel channel;
+    private final NettyLoop loop;
+    private final long openedNanos;
+    private final IntSupplier readLimit = this::readLimit;
     private final ClientConnectionPool.Key key;
     private final ClientConnectionPool pool;
     private final Consumer<HttpClientCall> retry;
@@ -60,6 +74,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     private @Nullable OutgoingBody requestBody;
     private @Nullable IncomingBody responseBody;
     private @Nullable Throwable ioError;
+    private @Nullable RemainingInput remainingInput;
     private boolean isRequestSent;
     private boolean isInterim;
     private boolean isKeepAlive;
@@ -78,10 +93,13 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
      */
     HttpClientConnection(
             Channel channel,
+            NettyLoop loop,
             ClientConnectionPool.Key key,
             ClientConnectionPool pool,
             Consumer<HttpClientCall> retry) {
         this.channel = channel;
+        this.loop = loop;
+        this.openedNanos = loop.nanoTime();
         this.key = key;
         this.pool = pool;
         this.retry = retry;
@@ -99,6 +117,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
                         .setMaxInitialLineLength(MAX_HEAD_BYTES)
                         .setMaxHeaderSize(MAX_HEAD_BYTES);
         channel.pipeline().addLast(new HttpClientCodec(config, false, false), this);
+        ReadLimiter.attach(channel, readLimit);
         if (firstCall.response().isDone()) {
             channel.close(); // canceled while connecting
         } else {
@@ -128,7 +147,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         responseBody = null;
         requestBody = null;
         isRequestSent = false;
-        deadline.set(next.timeout());
+        restartTimeout();
         next.response()
                 .whenComplete(
                         (response, failure) -> {
@@ -136,13 +155,49 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
                                 channel.eventLoop().execute(() -> cancel(next));
                             }
                         });
-        ChannelFuture writeFuture = channel.writeAndFlush(next.message(key.route()));
+        channel.write(next.head(key.route()));
         if (next.request().stream().isEmpty()) {
-            writeFuture.addListener(sent -> isRequestSent = sent.isSuccess());
+            ByteBuf body = Unpooled.wrappedBuffer(next.request().body());
+            OutgoingBody.writeSlices(channel, body, this::onWritten);
+            onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
         } else {
+            channel.flush();
             requestBody = new OutgoingBody(channel, this, next.request().length(), true, null);
+            onProgress();
             next.request().stream().get().subscribe(requestBody);
         }
+    }
+
+    /**
+     * Restarts the timeout after progress in either direction. It does not run while the subscriber
+     * is slow, nor while the source of the request body is awaited before the response, because the
+     * listener times those waits. During the response, nothing else would end an exchange in which
+     * both sides are silent.
+     */
+    private void restartTimeout() {
+        if (call == null) {
+            return;
+        }
+        if (responseBody == null ? isAwaitingSource() : !inboundQueue.isEmpty()) {
+            deadline.clear();
+        } else {
+            deadline.set(call.timeout());
+        }
+    }
+
+    private boolean isAwaitingSource() {
+        return requestBody != null && requestBody.isAwaitingSource();
+    }
+
+    private int readLimit() {
+        if (remainingInput == null && !channel.config().isAutoRead() && !inboundQueue.isEmpty()) {
+            remainingInput = loop.remainingInput(channel).orElse(null);
+        }
+        if (remainingInput == null) {
+            return READ_BYTES;
+        }
+        inboundQueue.keepPaused();
+        return 0;
     }
 
     private void cancel(HttpClientCall canceledCall) {
@@ -152,24 +207,28 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (requestBody != null) {
-            requestBody.requestIfWritable();
-        }
+    public void onProgress() {
+        restartTimeout();
     }
 
     @Override
-    public void onProgress() {
-        // Upload progress does not extend the deadline.
+    public void onWritten(int bytes) {
+        onProgress();
     }
 
     @Override
     public void onBodyEnd(LastHttpContent last) {
+        onProgress();
         channel.writeAndFlush(last).addListener(sent -> isRequestSent = sent.isSuccess());
     }
 
     @Override
     public void onBodyError(Throwable cause) {
+        String message = "the request body failed: " + cause.getMessage();
+        abort(new OutboundException(Reason.REQUEST_BODY, message, cause, false));
+    }
+
+    private void abort(OutboundException cause) {
         fail(cause);
         channel.close();
     }
@@ -180,6 +239,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
             switchProtocols(call, head);
         } else if (message instanceof HttpObject part && call != null) {
             inboundQueue.add(part);
+            restartTimeout();
         } else {
             ReferenceCountUtil.release(message);
             channel.close(); // unsolicited response
@@ -194,7 +254,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         if (requested == null
                 || head.decoderResult().isFailure()
                 || !requested.equalsIgnoreCase(head.headers().get(HttpHeaderNames.UPGRADE))) {
-            onBodyError(
+            abort(
                     new OutboundException(
                             Reason.WRONG_PROTOCOL,
                             "the server switched to a protocol that was not requested"));
@@ -202,6 +262,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         }
         call = null;
         deadline.cancel();
+        ReadLimiter.detach(channel, readLimit);
         var upgraded = new UpgradedConnection(channel, upgradeCall.timeout());
         channel.pipeline().remove(this);
         HttpClientCodec codec = channel.pipeline().get(HttpClientCodec.class);
@@ -236,11 +297,11 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         if (part.decoderResult().isFailure()) {
             Throwable cause = part.decoderResult().cause();
             if (cause instanceof PrematureChannelClosureException) {
-                onBodyError(explainDisconnect());
+                abort(explainDisconnect());
             } else {
                 String message =
                         "the server sent no valid HTTP response; check the port, and whether it requires TLS";
-                onBodyError(new OutboundException(Reason.WRONG_PROTOCOL, message, cause, false));
+                abort(new OutboundException(Reason.WRONG_PROTOCOL, message, cause, false));
             }
             return;
         }
@@ -262,7 +323,6 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private void onResponseHead(HttpResponse head) {
-        deadline.clear();
         isKeepAlive = HttpUtil.isKeepAlive(head);
         var body = new IncomingBody(channel.eventLoop(), this::onDemandChanged, Long.MAX_VALUE);
         responseBody = body;
@@ -289,7 +349,14 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
             inboundQueue.clear();
             channel.close();
         } else if (responseBody != null) {
+            boolean wasPaused = !inboundQueue.isEmpty();
             inboundQueue.drain();
+            while (remainingInput != null && inboundQueue.isEmpty() && channel.isActive()) {
+                remainingInput.read(channel, READ_BYTES);
+            }
+            if (wasPaused) {
+                restartTimeout();
+            }
             handleDisconnect();
         }
     }
@@ -303,7 +370,11 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         }
         // An unsolicited response must not be mistaken for the response to the next request.
         boolean isReusable =
-                isRequestSent && isKeepAlive && inboundQueue.isEmpty() && channel.isActive();
+                isRequestSent
+                        && isKeepAlive
+                        && inboundQueue.isEmpty()
+                        && remainingInput == null
+                        && loop.nanoTime() - openedNanos < MAX_AGE.toNanos();
         if (isReusable) {
             release();
         } else {
@@ -324,8 +395,10 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
             if (pool.remove(key, this)) {
                 channel.close();
             }
+        } else if (isAwaitingSource()) {
+            abort(new OutboundException(Reason.REQUEST_BODY, "the request body has stalled"));
         } else {
-            onBodyError(call.timedOut());
+            abort(call.timedOut());
         }
     }
 
@@ -370,6 +443,10 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     private OutboundException explainDisconnect() {
         String message = "the server closed the connection before the response was complete";
         Throwable cause = ioError == null ? new IOException(message) : ioError;
+        if (isAwaitingSource()) {
+            // Servers close the connections of slow uploads.
+            return new OutboundException(Reason.REQUEST_BODY, message, cause, false);
+        }
         if (completedRequests > 0 || responseBody != null) {
             return new OutboundException(Reason.CLOSED, message, cause, false);
         }

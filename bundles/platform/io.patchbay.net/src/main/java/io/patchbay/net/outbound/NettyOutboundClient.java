@@ -7,9 +7,12 @@ import io.patchbay.api.outbound.ClientRequest;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.outbound.OutboundException;
+import io.patchbay.api.outbound.OutboundException.Reason;
+import io.patchbay.net.ConnectionLimiter;
 import io.patchbay.net.Dialer;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.net.ReadLimiter;
 import io.patchbay.net.http.OutgoingBody;
 import io.patchbay.support.http.HeaderBuilder;
 import io.patchbay.support.http.TokenCache;
@@ -44,6 +47,7 @@ public final class NettyOutboundClient implements OutboundClient {
 
     private final EventLoops loops;
     private final Dialer dialer;
+    private final ConnectionLimiter limiter;
     private final ConnectionSettings settings;
     private final LiveCredentials credentials;
     private final Runnable onClose;
@@ -57,6 +61,7 @@ public final class NettyOutboundClient implements OutboundClient {
             Runnable onClose) {
         this.loops = loops;
         this.dialer = new Dialer(loops, "client");
+        this.limiter = loops.connectionLimiter();
         this.settings = settings;
         this.credentials = credentials;
         this.onClose = onClose;
@@ -199,17 +204,28 @@ public final class NettyOutboundClient implements OutboundClient {
     }
 
     private void dial(HttpClientCall call, ClientConnectionPool.Key key) {
-        Consumer<Channel> onOpen =
-                channel ->
-                        new HttpClientConnection(channel, key, pool, retried -> dial(retried, key))
-                                .install(call);
+        String server = key.route().host() + ":" + key.route().port();
+        if (!limiter.tryAcquire(server)) {
+            String message = "this node has reached its limit of connections to " + server;
+            call.response()
+                    .completeExceptionally(
+                            new OutboundException(Reason.OVERLOADED, message, null, true));
+            return;
+        }
         NettyLoop loop = key.loop() == null ? loops.next() : key.loop();
-        new ChannelConnector(
-                        loop,
-                        key.route(),
-                        call.connectTimeout(),
-                        onOpen,
-                        call.response()::completeExceptionally)
+        Consumer<Channel> onOpen =
+                channel -> {
+                    channel.closeFuture().addListener(closed -> limiter.release(server));
+                    new HttpClientConnection(channel, loop, key, pool, next -> dial(next, key))
+                            .install(call);
+                };
+        Consumer<Throwable> onFailure =
+                failure -> {
+                    limiter.release(server);
+                    call.response().completeExceptionally(failure);
+                };
+        new ChannelConnector(loop, key.route(), call.connectTimeout(), onOpen, onFailure)
+                .initializedBy(it -> ReadLimiter.install(it, HttpClientConnection.READ_BYTES))
                 .start(dialer, List.of());
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
@@ -32,8 +33,18 @@ public final class GzipCompressor implements OutgoingBody.Compressor {
     private static final Pattern ACCEPTS_GZIP =
             Pattern.compile("(?i)(^|,)\\s*gzip\\s*($|,|;(?!\\s*q=0(\\.0*)?\\s*($|[,;])))");
 
+    /** Each compressor holds 256 KiB of native memory, a slow client's for a long time. */
+    private static final long MAX_OPEN = Runtime.getRuntime().maxMemory() / (2 << 20);
+
+    private static final AtomicInteger OPEN = new AtomicInteger();
+
     private final EmbeddedChannel encoder =
             new EmbeddedChannel(new JdkZlibEncoder(ZlibWrapper.GZIP));
+
+    public GzipCompressor() {
+        OPEN.incrementAndGet();
+        encoder.closeFuture().addListener(closed -> OPEN.decrementAndGet());
+    }
 
     /**
      * Compresses and flushes a chunk, so that the client can decode it before the next one arrives.
@@ -75,10 +86,13 @@ public final class GzipCompressor implements OutgoingBody.Compressor {
         }
     }
 
-    /** Returns whether the size, status and headers of the response allow compression. */
+    /** Returns whether the response and, for a stream, the free memory allow compression. */
     public static boolean isCompressible(HttpResponse response, int minBytes) {
-        boolean isLargeEnough = response.stream().isPresent() || response.body().length >= minBytes;
-        return isLargeEnough
+        boolean isEligible =
+                response.stream().isPresent()
+                        ? OPEN.get() < MAX_OPEN
+                        : response.body().length >= minBytes;
+        return isEligible
                 && NettyResponseFactory.mayHaveBody(response.status())
                 && response.status() != 206
                 && header(response, "content-encoding").isEmpty()

@@ -168,15 +168,6 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (currentRequest != null && responseWriter.isStreaming() && !channel.isWritable()) {
-            currentRequest.chargeResponseBacklog();
-        }
-        responseWriter.onWritabilityChanged();
-        ctx.fireChannelWritabilityChanged();
-    }
-
-    @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (!(event instanceof ShutdownEvent)) {
             ctx.fireUserEventTriggered(event);
@@ -454,6 +445,9 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         } else if (currentRequest().memory().isDenied()) {
             OutgoingBody.discard(response);
             reject(currentRequest().memory().shedStatus());
+        } else if (response != null && !currentRequest().admits(response, ownBytes())) {
+            OutgoingBody.discard(response);
+            reject(HttpResponseStatus.SERVICE_UNAVAILABLE);
         } else if (response != null) {
             UpgradedConnection.of(response)
                     .ifPresentOrElse(
@@ -461,6 +455,11 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         } else {
             fail(currentRequest().head().path(), failure);
         }
+    }
+
+    /** Returns the size of the connection, unless it is shared between HTTP/2 streams. */
+    private long ownBytes() {
+        return channel instanceof Http2StreamChannel ? 0 : memory.overheadBytes();
     }
 
     private void fail(String path, @Nullable Throwable failure) {
@@ -482,8 +481,12 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         }
         InboundRequest request = currentRequest();
         request.setStatus(response.status());
+        // The idle connections of refused clients would keep all others out.
+        boolean isTurnedAway =
+                response.status() == 503 && listenerContext.loops().connectionLimiter().isCrowded();
         boolean keepOpen =
                 keepAlive
+                        && !isTurnedAway
                         && !closeAfterResponse
                         && request.head().isKeepAlive()
                         && request.isDrainable();

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
@@ -15,6 +17,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.spi.HttpUpgrade;
+import io.patchbay.http.stream.DownloadLimiter;
 import io.patchbay.http.stream.RequestBodyAggregator;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The state of the current request: its handler and the body received so far. Confined to the event
@@ -54,7 +58,7 @@ final class InboundRequest {
     /** Each time this much of a body has arrived, the body timeout restarts. */
     private static final int MIN_PROGRESS_BYTES = 16 * 1024;
 
-    /** Maximum bytes that a route may queue for a client that does not read a streamed response. */
+    /** A route that queues more than this for a slow client charges the excess itself. */
     private static final int RESPONSE_BACKLOG_BYTES = 1 << 20;
 
     private final ListenerContext listenerContext;
@@ -67,7 +71,9 @@ final class InboundRequest {
     private Runnable onBodyWanted = () -> {};
     private @Nullable CompletableFuture<byte[]> deferredBody;
     private @Nullable CompletableFuture<Boolean> handlerDone;
-    private boolean isBacklogCharged;
+
+    private final AtomicInteger chargedBacklog = new AtomicInteger();
+    private Runnable endDownload = () -> {};
     private @Nullable HttpResponseStatus rejection;
     private @Nullable HttpRequest request;
     private @Nullable RequestHandling handling;
@@ -86,6 +92,7 @@ final class InboundRequest {
         this.listenerContext = listenerContext;
         this.head = head;
         this.loop = loop;
+
         EventLoopExecutor owner = listenerContext.loops().loop(loop);
         MemoryBudget budget = listenerContext.loops().unauthenticatedBudget();
         this.memory = new RequestMemoryAccount(budget, head, () -> owner.execute(onShed));
@@ -116,11 +123,26 @@ final class InboundRequest {
         return response;
     }
 
-    /** Charges the output that accumulates while the client does not read. */
-    void chargeResponseBacklog() {
-        if (!isBacklogCharged) {
-            isBacklogCharged = true;
-            memory.reserve(RESPONSE_BACKLOG_BYTES);
+    /** Charges what a streamed response will hold. Returns false if it must be refused. */
+    boolean admits(HttpResponse response, long connectionBytes) {
+        if (response.stream().orElse(null) instanceof BodyWriter writer) {
+            writer.onBacklog(this::chargeBacklog);
+        } else if (!head.isHead() && DownloadLimiter.isDownload(response)) {
+            boolean isGet = head.head().method().equals(HttpMethod.GET);
+            Optional<Runnable> admitted =
+                    DownloadLimiter.admit(memory, connectionBytes, isGet, response);
+            admitted.ifPresent(end -> endDownload = end);
+            return admitted.isPresent();
+        }
+        return true;
+    }
+
+    /** Charges the largest backlog so far, because a charge takes a lock. Thread-safe. */
+    private void chargeBacklog(int bytes) {
+        int backlog = Math.min(bytes, RESPONSE_BACKLOG_BYTES);
+        int growth = backlog - chargedBacklog.getAndAccumulate(backlog, Math::max);
+        if (growth > 0) {
+            memory.reserve(growth);
         }
     }
 
@@ -128,6 +150,8 @@ final class InboundRequest {
     @SuppressWarnings("FutureReturnValueIgnored") // releasing cannot fail
     void close() {
         writeAccessLog();
+        endDownload.run();
+        endDownload = () -> {};
         if (handlerDone != null && !handlerDone.isDone()) {
             handlerDone
                     .completeOnTimeout(false, responseTimeout().toMillis(), TimeUnit.MILLISECONDS)

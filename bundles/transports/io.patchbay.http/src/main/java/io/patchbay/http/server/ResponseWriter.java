@@ -132,7 +132,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
         if (bytes > OutgoingBody.SLICE_BYTES) {
             HttpVersion version = response.protocolVersion();
             channel.write(new DefaultHttpResponse(version, response.status(), response.headers()));
-            OutgoingBody.writeSlices(channel, response.content(), this);
+            OutgoingBody.writeSlices(channel, response.content(), this::onWritten);
             onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
         } else {
             channel.writeAndFlush(response).addListener(sent -> onWriteComplete(sent, bytes));
@@ -153,23 +153,12 @@ final class ResponseWriter implements OutgoingBody.Callback {
         channel.eventLoop().execute(channel::flush);
         GzipCompressor compressor = compressesStream ? new GzipCompressor() : null;
         stream = new OutgoingBody(channel, this, length, sendsBody, compressor);
+        onProgress();
         try {
             response.stream().orElseThrow().subscribe(stream);
         } catch (RuntimeException | Error e) {
             cancel();
             onBodyError(e);
-        }
-    }
-
-    boolean isStreaming() {
-        return stream != null;
-    }
-
-    /** Resumes a streamed body if the channel is writable, and updates the write timeout. */
-    void onWritabilityChanged() {
-        if (stream != null) {
-            stream.requestIfWritable();
-            onProgress();
         }
     }
 
@@ -186,7 +175,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
      */
     @Override
     public void onProgress() {
-        if (channel.isWritable()) {
+        if (stream != null && !stream.isBlocked()) {
             deadline.clear();
         } else {
             restartTimeout();
@@ -196,11 +185,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
     @Override
     public void onWritten(int bytes) {
         callback.onWritten(bytes);
-        if (stream == null) {
-            restartTimeout();
-        } else {
-            onProgress();
-        }
+        onProgress();
     }
 
     @Override

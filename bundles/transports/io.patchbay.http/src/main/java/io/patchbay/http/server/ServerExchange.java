@@ -47,6 +47,7 @@ final class ServerExchange implements HttpExchange {
     private final ChannelMemoryAccount channelMemory;
     private Consumer<CompletableFuture<byte[]>> bodyReader;
     private final List<Runnable> abortCallbacks = new ArrayList<>(0);
+    private final List<Runnable> endCallbacks = new ArrayList<>(0);
     private final AtomicLong written = new AtomicLong();
     private State state = State.OPEN;
     private volatile @Nullable IncomingBody stream;
@@ -174,27 +175,41 @@ final class ServerExchange implements HttpExchange {
         loop.execute(() -> run(task));
     }
 
-    /** Marks the response as sent and discards the abort callbacks. */
-    synchronized void complete() {
-        state = State.COMPLETED;
-        bodyReader = ServerExchange::failRead;
-        abortCallbacks.clear();
+    @Override
+    public void onEnd(Runnable task) {
+        synchronized (this) {
+            if (state == State.OPEN) {
+                endCallbacks.add(task);
+                return;
+            }
+        }
+        loop.execute(() -> run(task));
     }
 
-    /**
-     * Runs the abort callbacks after a client disconnect or an abandoned request. Must be called on
-     * the event loop.
-     */
+    /** Marks the response as sent. Must be called on the event loop. */
+    void complete() {
+        end(State.COMPLETED);
+    }
+
+    /** Reports a client disconnect or an abandoned request. Must be called on the event loop. */
     void abort() {
+        end(State.ABORTED);
+    }
+
+    private void end(State outcome) {
         List<Runnable> callbacks;
         synchronized (this) {
             if (state != State.OPEN) {
                 return;
             }
-            state = State.ABORTED;
+            state = outcome;
             bodyReader = ServerExchange::failRead;
-            callbacks = List.copyOf(abortCallbacks);
+            if (outcome == State.ABORTED) {
+                endCallbacks.addAll(0, abortCallbacks);
+            }
+            callbacks = List.copyOf(endCallbacks);
             abortCallbacks.clear();
+            endCallbacks.clear();
         }
         callbacks.forEach(ServerExchange::run);
     }
@@ -205,7 +220,7 @@ final class ServerExchange implements HttpExchange {
         } catch (RuntimeException | Error e) {
             PluginGuard.logFailure(
                     LOG,
-                    "A route's callback failed after its HTTP request was aborted; ignoring it",
+                    "A route's callback failed after its HTTP request had ended; ignoring it",
                     task,
                     e);
         }

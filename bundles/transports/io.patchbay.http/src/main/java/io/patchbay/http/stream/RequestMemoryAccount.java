@@ -111,6 +111,14 @@ public final class RequestMemoryAccount {
         denied |= !account.reserve(bytes);
     }
 
+    MemoryBudget budget() {
+        return budget;
+    }
+
+    long bytes() {
+        return account.bytes();
+    }
+
     boolean isTrusted() {
         return trusted;
     }

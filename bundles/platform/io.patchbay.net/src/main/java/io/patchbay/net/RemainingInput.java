@@ -1,0 +1,34 @@
+package io.patchbay.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+
+import java.io.IOException;
+
+/**
+ * The unread input of a socket whose peer has closed it. Netty's epoll transport would read all of
+ * it at once, even from a paused channel, and that can be megabytes. Requires the event loop.
+ */
+public interface RemainingInput {
+    /** Fills an empty direct buffer without blocking. It stays empty at the end of the input. */
+    void readInto(ByteBuf buffer) throws IOException;
+
+    /** Passes one read to the pipeline, or closes the channel at the end of the input. */
+    default void read(Channel channel, int maxBytes) {
+        if (channel.isActive() && channel.pipeline().get(ReadSuppressor.class) == null) {
+            channel.pipeline().addFirst(new ReadSuppressor());
+        }
+        ByteBuf buffer = channel.alloc().directBuffer(maxBytes);
+        try {
+            readInto(buffer);
+        } catch (IOException e) {
+            channel.pipeline().fireExceptionCaught(e);
+        }
+        if (buffer.isReadable()) {
+            channel.pipeline().fireChannelRead(buffer).fireChannelReadComplete();
+        } else {
+            buffer.release();
+            channel.close();
+        }
+    }
+}

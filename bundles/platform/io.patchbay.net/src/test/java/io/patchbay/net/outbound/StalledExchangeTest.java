@@ -1,0 +1,193 @@
+package io.patchbay.net.outbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.patchbay.api.http.BodyWriter;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.outbound.ClientRequest;
+import io.patchbay.api.outbound.ConnectionSettings;
+import io.patchbay.api.outbound.OutboundClient;
+import io.patchbay.api.outbound.OutboundException;
+import io.patchbay.api.outbound.OutboundException.Reason;
+import io.patchbay.net.EventLoops;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+
+/** Stalls each side of an exchange at each stage, and checks which side is blamed. */
+@Timeout(120)
+class StalledExchangeTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final String HEAD = "HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n";
+    private static final int LARGE_BYTES = 1 << 20;
+
+    private EventLoops loops;
+    private OutboundService outbound;
+    private OutboundClient client;
+    private ServerSocket server;
+
+    @BeforeEach
+    void start(@TempDir Path base) throws IOException {
+        loops = new EventLoops(Map.of("io.threads", "1"));
+        outbound = new OutboundService(loops, base);
+        client = outbound.open("test", ConnectionSettings.DEFAULTS);
+        server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+        client.close();
+        outbound.close();
+        loops.close();
+    }
+
+    private ClientRequest post(byte[] body) {
+        URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
+        return ClientRequest.of("POST", uri, Map.of(), body)
+                .withTimeouts(Duration.ofMinutes(1), TIMEOUT);
+    }
+
+    /** A server that never reads stalls a large body within the request. */
+    @ParameterizedTest
+    @CsvSource({
+        "1, false, 0", "1, true, 0", "8000000, false, 0", "8000000, true, 0",
+        "1, false, 10", "1, true, 10", "1, false, 40", "1, true, 40",
+        "1, false, 42", "1, true, 42", "8000000, true, 42"
+    })
+    void blamesSilentServer(int requestBytes, boolean isStreamed, int responseBytes)
+            throws IOException {
+        var body = new BodyWriter(requestBytes);
+        body.write(new byte[requestBytes]);
+        body.end();
+        var response =
+                client.stream(
+                        isStreamed
+                                ? post(new byte[0]).withStream(body, -1)
+                                : post(new byte[requestBytes]));
+
+        try (Socket socket = server.accept()) {
+            socket.getOutputStream()
+                    .write((HEAD.formatted(100) + "body").getBytes(US_ASCII), 0, responseBytes);
+
+            assertThat(reasonOf(response)).isEqualTo(Reason.TIMEOUT);
+        }
+    }
+
+    @Test
+    void waitsForSlowUpload() throws IOException {
+        var body = new BodyWriter(10);
+        body.write(new byte[1]);
+        var response = client.stream(post(new byte[0]).withStream(body, -1));
+
+        try (Socket socket = server.accept()) {
+            outlastTimeout();
+            body.end();
+            socket.getOutputStream().write(HEAD.formatted(0).getBytes(US_ASCII));
+
+            assertThat(read(response.join()).join()).isZero();
+        }
+    }
+
+    @Test
+    void blamesUploadThatStallsDuringTheResponse() throws IOException {
+        var response = client.stream(post(new byte[0]).withStream(new BodyWriter(0), -1));
+
+        try (Socket socket = server.accept()) {
+            socket.getOutputStream().write(HEAD.formatted(1).getBytes(US_ASCII));
+
+            assertThat(reasonOf(response)).isEqualTo(Reason.REQUEST_BODY);
+        }
+    }
+
+    /** The server closes its side while most of the smaller response is still in the socket. */
+    @ParameterizedTest
+    @CsvSource({"40000", "" + LARGE_BYTES})
+    void waitsForSlowDownload(int bytes) throws IOException {
+        var response = client.stream(post(new byte[0]));
+
+        try (Socket socket = server.accept()) {
+            CompletableFuture<Void> sent =
+                    CompletableFuture.runAsync(
+                            () -> respond(socket, bytes), Thread::startVirtualThread);
+            HttpResponse head = response.join();
+            outlastTimeout();
+
+            assertThat(read(head).join()).isEqualTo(bytes);
+            sent.join();
+        }
+    }
+
+    private static void respond(Socket socket, int bytes) {
+        try {
+            socket.getOutputStream()
+                    .write((HEAD.formatted(bytes) + "x".repeat(bytes)).getBytes(US_ASCII));
+            socket.shutdownOutput();
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Waits until a later request, which nobody accepts, has timed out. */
+    private void outlastTimeout() {
+        assertThat(reasonOf(client.stream(post(new byte[0])))).isEqualTo(Reason.TIMEOUT);
+    }
+
+    private static Reason reasonOf(CompletableFuture<HttpResponse> response) {
+        return OutboundException.of(catchThrowable(() -> read(response.join()).join())).reason();
+    }
+
+    private static CompletableFuture<Integer> read(HttpResponse response) {
+        var length = new CompletableFuture<Integer>();
+        response.stream()
+                .orElseThrow()
+                .subscribe(
+                        new Flow.Subscriber<ByteBuffer>() {
+                            private Flow.Subscription subscription;
+                            private int bytes;
+
+                            @Override
+                            public void onSubscribe(Flow.Subscription newSubscription) {
+                                subscription = newSubscription;
+                                subscription.request(1);
+                            }
+
+                            @Override
+                            public void onNext(ByteBuffer chunk) {
+                                bytes += chunk.remaining();
+                                subscription.request(1);
+                            }
+
+                            @Override
+                            public void onError(Throwable failure) {
+                                length.completeExceptionally(failure);
+                            }
+
+                            @Override
+                            public void onComplete() {
+                                length.complete(bytes);
+                            }
+                        });
+        return length;
+    }
+}
