@@ -11,6 +11,7 @@ const isNearLimit = (value, limit) => value > 0.8 * limit;
 /** The page on which to inspect a problem, by kind. */
 const PROBLEM_PAGES = {
   api_failed: 'apis',
+  upstream_failing: 'apis',
   authorizer_missing: 'bundles',
   interceptor_missing: 'bundles',
   bridge_link_down: 'bridges',
@@ -19,6 +20,7 @@ const PROBLEM_PAGES = {
   bridge_mapping_paused: 'bridges',
   bridge_dead_letters_filling: 'bridges',
   relay_down: 'relays',
+  relay_rejected: 'relays',
   bundle_failed: 'bundles',
   bundles_differ: 'bundles',
   data_incomplete: 'cluster',

@@ -1,7 +1,6 @@
 import { api, path, withMasterAlias } from '../core/api.js';
 import { dateTime, integer, json } from '../core/format.js';
 import { monitor } from '../core/monitor.js';
-import { realms } from '../core/realms.js';
 import { Resource } from '../core/resource.js';
 import { html, nothing } from '../core/view.js';
 import { badge, button, emptyState, iconButton, loaded, mono, status, withNote } from '../ui/elements.js';
@@ -157,11 +156,15 @@ function responses(id, statusPrefix = '') {
   return integer(monitor.data?.scrape.sum('patchbay_gateway_responses_total', filter));
 }
 
-function apiState({ active, error, realm_uri: realm }) {
-  if (active && realms.data?.every(({ uri }) => uri !== realm)) {
-    return withNote(status('no realm', 'danger'), `Realm ${realm} does not exist.`, 'danger-emphasis');
-  }
+const SERVER_TONES = { up: 'success', failing: 'danger', unknown: 'secondary' };
+
+function apiState({ active, error }) {
   return withNote(active ? status('active', 'success') : status('failed', 'danger'), error, 'danger-emphasis');
+}
+
+function upstreams({ upstreams: servers = [] }) {
+  return servers.map(({ url, state, error }) => html`
+    <div>${withNote(html`${status(state, SERVER_TONES[state])} ${mono(url)}`, error, 'danger-emphasis')}</div>`);
 }
 
 const APIS = {
@@ -171,6 +174,7 @@ const APIS = {
   columns: [
     { title: 'API', cell: (row) => withNote(html`<strong>${row.id}</strong>`, row.name !== row.id && row.name) },
     { title: 'State', cell: apiState },
+    { title: 'Upstream servers', cell: upstreams },
     { title: 'Realm', cell: (row) => withMasterAlias(row.realm_uri) },
     { title: 'Revision', cell: (row) => withNote(row.revision, dateTime(row.ts)) },
     { title: 'Responses', isNumeric: true, cell: (row) => responses(row.id) },
@@ -190,11 +194,11 @@ export const apisPage = {
   id: 'apis',
   title: 'APIs',
   icon: 'globe2',
-  description: 'The REST APIs that the gateway serves. The counts are those of this node.',
+  description: 'The REST APIs that the gateway serves. The states and counts are those of this node.',
   open() {
     const apis = new Resource(loadStatuses);
     return {
-      resources: [apis, realms],
+      resources: [apis],
       actions: () => button('Load API', 'plus-lg', () => loadDialog('Load an API', EXAMPLE)),
       view: filteredTable(apis, APIS),
     };

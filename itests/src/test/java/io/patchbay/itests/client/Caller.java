@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,22 +131,41 @@ public final class Caller implements AutoCloseable {
         return (long) nextNonEvent().get(2);
     }
 
+    /** Answers every invocation with the value, until the connection closes. */
+    public void answerAll(Object value) {
+        try {
+            for (var message = client.receive(); message != null; message = client.receive()) {
+                if (message.getFirst().equals(Wamp.INVOCATION)) {
+                    client.send(Wamp.YIELD, message.get(1), Map.of(), List.of(value));
+                }
+            }
+        } catch (SocketTimeoutException e) {
+            answerAll(value);
+        } catch (IOException e) {
+            // The connection is closed.
+        }
+    }
+
     /** Publishes an event and waits for the acknowledgement. */
     public void publish(String topic, Object... args) throws IOException {
         client.request(Wamp.PUBLISH, Map.of("acknowledge", true), topic, List.of(args));
         assertThat(nextNonEvent().get(0)).isEqualTo((long) Wamp.PUBLISHED);
     }
 
-    /** Sends a REGISTER that is expected to fail and returns the error URI. */
+    /** Sends a REGISTER and returns the error URI, or null if it succeeds. */
     public Object registerError(String procedure) throws IOException {
         client.request(Wamp.REGISTER, Map.of(), procedure);
-        return nextNonEvent().get(4);
+        return errorOf(nextNonEvent());
     }
 
-    /** Sends a PUBLISH that is expected to fail and returns the error URI. */
+    /** Sends a PUBLISH and returns the error URI, or null if it succeeds. */
     public Object publishError(String topic) throws IOException {
         client.request(Wamp.PUBLISH, Map.of("acknowledge", true), topic);
-        return nextNonEvent().get(4);
+        return errorOf(nextNonEvent());
+    }
+
+    private static Object errorOf(List<Object> response) {
+        return response.getFirst().equals(Wamp.ERROR) ? response.get(4) : null;
     }
 
     /** Returns the next buffered event, or waits for one. */

@@ -14,6 +14,8 @@ import io.patchbay.gateway.outbound.ServiceSpec.Procedure;
 import io.patchbay.json.Json;
 import io.patchbay.spi.trace.TraceHeaders;
 import io.patchbay.support.concurrent.Backoff;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.http.HeaderBuilder;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.UrlBuilder;
@@ -78,6 +80,8 @@ final class HttpServiceInvoker implements AutoCloseable {
     private static final Backoff BACKOFF =
             new Backoff(Duration.ofMillis(100), Duration.ofMinutes(1));
 
+    private final String name;
+    private final ProblemReporter problems = new ProblemReporter();
     private final OutboundClient client;
     private final ServiceSpec service;
     private final UrlBuilder baseUrl;
@@ -89,6 +93,7 @@ final class HttpServiceInvoker implements AutoCloseable {
     HttpServiceInvoker(Outbound outbound, String name, ServiceDefinition definition) {
         String label = "HTTP service " + name;
         ConnectionSettings connection = definition.connection();
+        this.name = name;
         this.service = definition.spec();
         this.baseUrl = service.url();
         this.permits = new Semaphore(service.pool().size());
@@ -103,8 +108,14 @@ final class HttpServiceInvoker implements AutoCloseable {
                         || !connection.headers().isEmpty();
     }
 
+    /** Returns why the latest request failed, if it did. */
+    Optional<String> error() {
+        return problems.message(ProblemKind.HTTP_SERVICE_FAILING, name);
+    }
+
     @Override
     public void close() {
+        problems.close();
         client.close();
         authenticator.ifPresent(ServiceAuthenticator::close);
     }
@@ -298,6 +309,12 @@ final class HttpServiceInvoker implements AutoCloseable {
             if (TRANSIENT_STATUSES.contains(status) && mayRetry()) {
                 return retry();
             }
+            if (TRANSIENT_STATUSES.contains(status)) {
+                problems.reportFailure(
+                        ProblemKind.HTTP_SERVICE_FAILING, name, "HTTP status " + status);
+            } else {
+                problems.clear(ProblemKind.HTTP_SERVICE_FAILING, name);
+            }
             if (status >= 500) {
                 logFailure("HTTP status " + status);
             }
@@ -312,6 +329,7 @@ final class HttpServiceInvoker implements AutoCloseable {
             if (CONNECTION_FAILURES.contains(cause.reason()) && mayRetry()) {
                 return retry();
             }
+            problems.reportFailure(ProblemKind.HTTP_SERVICE_FAILING, name, cause.getMessage());
             logFailure(cause.getMessage());
             return CompletableFuture.failedStage(toWampException(cause));
         }
@@ -375,6 +393,8 @@ final class HttpServiceInvoker implements AutoCloseable {
                     procedure.uri(),
                     "upstream",
                     baseUrl.build().getHost(),
+                    "service",
+                    name,
                     "authid",
                     details.get("caller_authid"),
                     "request_id",
@@ -463,6 +483,8 @@ final class HttpServiceInvoker implements AutoCloseable {
                     failure(WampError.TIMEOUT, "the request to the service timed out");
             case CREDENTIALS ->
                     failure(WampError.UNAVAILABLE, "the router has no credentials for the service");
+            case OVERLOADED ->
+                    failure(WampError.UNAVAILABLE, "too many requests wait for the service");
             case TOO_LARGE ->
                     failure(
                             BAD_GATEWAY,

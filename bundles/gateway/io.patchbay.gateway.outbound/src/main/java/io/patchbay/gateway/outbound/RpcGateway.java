@@ -20,6 +20,7 @@ import io.patchbay.api.outbound.Outbound;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.InFlightCounter;
+import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.reload.LiveSettings;
 import io.patchbay.support.spec.SecretReferences;
 import io.patchbay.support.spec.SpecConfiguration;
@@ -43,6 +44,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Exposes external HTTP services as WAMP procedures. Services are defined in {@code
@@ -61,6 +65,10 @@ public final class RpcGateway implements ManagementProcedures {
     private static final String NAME = "name";
     private static final String DATA = "data";
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+    private static final int RETRY_INTERVAL_S = 2;
+
+    /** The client, the session and the trusted certificates of an idle service. */
+    private static final long SERVICE_BYTES = 12 * 1024;
 
     private final LocalSessions sessions;
     private final Store store;
@@ -72,6 +80,8 @@ public final class RpcGateway implements ManagementProcedures {
             new LiveSettings<>(RpcGatewaySettings.class);
     private final SpecConfiguration configuration;
     private final InFlightCounter inFlight = new InFlightCounter();
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(Threads.factory("patchbay-http-services"));
     private boolean isClosed;
 
     /** A running service and its specification. */
@@ -98,6 +108,16 @@ public final class RpcGateway implements ManagementProcedures {
     @Activate
     void start() {
         reconcile();
+        timer.scheduleWithFixedDelay(
+                this::retry, RETRY_INTERVAL_S, RETRY_INTERVAL_S, TimeUnit.SECONDS);
+    }
+
+    private synchronized void retry() {
+        try {
+            running.values().forEach(entry -> entry.registrations.retry());
+        } catch (RuntimeException e) {
+            LOG.error("Failed to register the HTTP services; retrying", e);
+        }
     }
 
     @Modified
@@ -108,6 +128,7 @@ public final class RpcGateway implements ManagementProcedures {
 
     @Deactivate
     synchronized void close() {
+        timer.shutdownNow();
         settings.close();
         configuration.close();
         specs.quarantine().close();
@@ -182,10 +203,13 @@ public final class RpcGateway implements ManagementProcedures {
                         .returns(OBJECT)
                         .readOnly()
                         .handledBy(this::get),
-                onMaster("rpc_gateway.service.list", "List the HTTP services")
-                        .replicated()
+                onMaster("rpc_gateway.service.list", "List the HTTP services and their state")
+                        .onNode()
                         .returns(
-                                object().required(STRING, NAME).required(BOOLEAN, "running").list())
+                                object().required(STRING, NAME)
+                                        .required(BOOLEAN, "running")
+                                        .optional(STRING, "error")
+                                        .list())
                         .readOnly()
                         .handledBy(this::list),
                 onMaster("rpc_gateway.service.delete", "Delete an HTTP service", name)
@@ -229,11 +253,21 @@ public final class RpcGateway implements ManagementProcedures {
     private synchronized CompletionStage<Payload> list(ManagementCall call) {
         var names = new TreeSet<>(specs.all().keySet());
         names.addAll(specs.quarantine().names());
-        List<?> services =
-                names.stream()
-                        .map(name -> Map.of(NAME, name, "running", running.containsKey(name)))
-                        .toList();
+        List<?> services = names.stream().map(this::status).toList();
         return CompletableFuture.completedStage(Payload.of(services));
+    }
+
+    private Map<String, Object> status(String name) {
+        RunningService service = running.get(name);
+        return service != null
+                ? service.registrations.status()
+                : Map.of(
+                        NAME,
+                        name,
+                        "running",
+                        false,
+                        "error",
+                        specs.errors().getOrDefault(name, "it is quarantined"));
     }
 
     private CompletionStage<Payload> delete(ManagementCall call) {
@@ -246,7 +280,8 @@ public final class RpcGateway implements ManagementProcedures {
     }
 
     static SpecRepository<ServiceDefinition> newRepository() {
-        return new SpecRepository<>("HTTP service", "rpc_services", ServiceDefinition::read);
+        return new SpecRepository<>("HTTP service", "rpc_services", ServiceDefinition::read)
+                .limitedBy(SERVICE_BYTES);
     }
 
     private void configure(Map<String, Object> properties) {

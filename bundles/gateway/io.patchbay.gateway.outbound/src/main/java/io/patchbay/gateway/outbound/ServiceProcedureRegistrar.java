@@ -4,22 +4,28 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.outbound.ServiceSpec.Procedure;
 import io.patchbay.support.concurrent.InFlightCounter;
+import io.patchbay.support.health.ProblemKind;
+import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Registers the procedures of one service in their realms whenever those realms exist. Thread-safe.
+ * Registers the procedures of one service in their realms whenever those realms exist, and retries
+ * those that are refused. Thread-safe.
  */
 final class ServiceProcedureRegistrar implements LocalSessions.RealmListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceProcedureRegistrar.class);
@@ -32,8 +38,9 @@ final class ServiceProcedureRegistrar implements LocalSessions.RealmListener, Au
     private final HttpServiceInvoker invoker;
     private final Map<Uri, LocalSession> sessionsByRealm = new HashMap<>();
     private final ListenerRegistration realmRegistration;
-    private final Map<Uri, List<CompletionStage<LocalSession.Handle>>> handlesByRealm =
-            new HashMap<>();
+    private final Map<Procedure, CompletableFuture<LocalSession.Handle>> handles = new HashMap<>();
+    private final Map<Procedure, String> refusals = new ConcurrentHashMap<>();
+    private final ProblemReporter problems = new ProblemReporter();
     private final InFlightCounter inFlight;
     private boolean isClosed;
 
@@ -54,48 +61,92 @@ final class ServiceProcedureRegistrar implements LocalSessions.RealmListener, Au
 
     @Override
     public synchronized void opened(Uri realm) {
-        boolean hasProcedures =
-                service.procedures().values().stream()
-                        .anyMatch(procedure -> procedure.realm().equals(realm));
-        if (hasProcedures && !isClosed && !sessionsByRealm.containsKey(realm)) {
-            sessions.open(realm, GATEWAY_IDENTITY)
-                    .ifPresent(
-                            session -> {
-                                sessionsByRealm.put(realm, session);
-                                service.procedures().values().stream()
-                                        .filter(procedure -> procedure.realm().equals(realm))
-                                        .forEach(procedure -> register(session, procedure));
-                            });
+        service.procedures().values().stream()
+                .filter(procedure -> procedure.realm().equals(realm))
+                .forEach(this::registerIfAbsent);
+    }
+
+    /** Registers what is missing, and updates the problem. Must be called periodically. */
+    synchronized void retry() {
+        service.procedures().values().forEach(this::registerIfAbsent);
+        Optional<String> error = registrationError();
+        if (error.isEmpty()) {
+            problems.clear(ProblemKind.HTTP_SERVICE_FAILING, name);
+        } else if (problems.reportFailure(ProblemKind.HTTP_SERVICE_FAILING, name, error.get())) {
+            LOG.warn("HTTP service {} is not running: {}; retrying", name, error.get());
         }
     }
 
-    private void register(LocalSession session, Procedure procedure) {
+    private void registerIfAbsent(Procedure procedure) {
+        Uri realm = procedure.realm();
+        if (sessionsByRealm.containsKey(realm) && !hasSession(realm)) {
+            closed(realm);
+        }
+        CompletableFuture<LocalSession.Handle> previous = handles.get(procedure);
+        if (isClosed || (previous != null && !previous.isCompletedExceptionally())) {
+            return;
+        }
+        LocalSession session =
+                sessionsByRealm.computeIfAbsent(
+                        realm, it -> sessions.open(it, GATEWAY_IDENTITY).orElse(null));
+        if (session != null) {
+            handles.put(procedure, register(session, procedure).toCompletableFuture());
+        }
+    }
+
+    private boolean hasSession(Uri realm) {
+        LocalSession session = sessionsByRealm.get(realm);
+        return session != null && session.isOpen();
+    }
+
+    private CompletionStage<LocalSession.Handle> register(
+            LocalSession session, Procedure procedure) {
         LocalSession.CallHandler handler = invoker.handler(procedure);
-        CompletionStage<LocalSession.Handle> registered =
-                session.register(
+        return session.register(
                         procedure.uri(),
                         HttpServiceInvoker.REGISTER_OPTIONS,
-                        (details, payload) -> inFlight.track(handler.onCall(details, payload)));
-        handlesByRealm
-                .computeIfAbsent(procedure.realm(), realm -> new ArrayList<>())
-                .add(registered);
-        registered.whenComplete(
-                (handle, failure) -> {
-                    if (failure != null) {
-                        LOG.error(
-                                "Failed to register procedure {} of service {}"
-                                        + " in realm {}: {}",
-                                procedure.uri(),
-                                name,
-                                procedure.realm(),
-                                failure.toString());
-                    }
-                });
+                        (details, payload) -> inFlight.track(handler.onCall(details, payload)))
+                .whenComplete(
+                        (handle, failure) ->
+                                refusals.compute(
+                                        procedure,
+                                        (key, old) -> failure == null ? null : describe(failure)));
+    }
+
+    private static String describe(Throwable failure) {
+        return WampException.unwrap(failure) instanceof WampException refusal
+                ? refusal.error().toString()
+                : failure.toString();
+    }
+
+    private synchronized Optional<String> registrationError() {
+        for (Procedure procedure : service.procedures().values()) {
+            if (!hasSession(procedure.realm())) {
+                return Optional.of("realm " + procedure.realm() + " does not exist");
+            }
+            String refusal = refusals.get(procedure);
+            if (refusal != null) {
+                return Optional.of(
+                        "cannot register %s in realm %s: %s"
+                                .formatted(procedure.uri(), procedure.realm(), refusal));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the status for the management API. */
+    Map<String, Object> status() {
+        Optional<String> error = registrationError();
+        var status = new LinkedHashMap<String, Object>();
+        status.put("name", name);
+        status.put("running", error.isEmpty());
+        error.or(invoker::error).ifPresent(it -> status.put("error", it));
+        return status;
     }
 
     @Override
     public synchronized void closed(Uri realm) {
-        handlesByRealm.remove(realm);
+        handles.keySet().removeIf(procedure -> procedure.realm().equals(realm));
         LocalSession session = sessionsByRealm.remove(realm);
         if (session != null) {
             session.close();
@@ -105,8 +156,7 @@ final class ServiceProcedureRegistrar implements LocalSessions.RealmListener, Au
     /** Unregisters the procedures but lets their calls complete. */
     synchronized void unregister() {
         isClosed = true;
-        handlesByRealm.values().stream()
-                .flatMap(List::stream)
+        handles.values()
                 .forEach(
                         handle -> inFlight.track(handle.thenCompose(LocalSession.Handle::release)));
     }
@@ -119,6 +169,7 @@ final class ServiceProcedureRegistrar implements LocalSessions.RealmListener, Au
             sessionsByRealm.values().forEach(LocalSession::close);
             sessionsByRealm.clear();
         }
+        problems.close();
         invoker.close();
     }
 }

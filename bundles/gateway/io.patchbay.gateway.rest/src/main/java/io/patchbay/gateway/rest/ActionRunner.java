@@ -5,7 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.gateway.GatewayActionHandler;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.outbound.OutboundException;
+import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.api.session.WampException;
+import io.patchbay.gateway.rest.action.ResponseObserver;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
@@ -19,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 
 /** Runs the action of one request behind its circuit breaker, and logs upstream failures. */
 record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, String requestId) {
@@ -39,8 +44,8 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
     }
 
     /**
-     * Runs the action unless the circuit is open. Requests aborted by the client do not affect the
-     * circuit breaker.
+     * Runs the action unless the circuit is open. The result counts when the response ends, unless
+     * the client or this node has caused a failure.
      */
     private CompletionStage<ActionResult> runWithCircuitBreaker(
             ActionRequest request, CircuitBreakerRegistry.Policy limit) {
@@ -57,25 +62,54 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
         }
         var aborted = new AtomicBoolean();
         request.http().exchange().onAbort(() -> aborted.set(true));
-        CompletionStage<ActionResult> performed = handler().perform(request);
-        return performed.whenComplete(
-                (result, failure) -> {
-                    boolean isRefused =
-                            WampException.unwrap(failure) instanceof DecodeLimitException e
-                                    && e.isTemporary();
-                    if (!aborted.get() && !isRefused) {
-                        breakers.recordResult(key, isUpstreamFailure(result));
+        BiConsumer<Boolean, @Nullable Throwable> record =
+                (isFailure, cause) -> {
+                    if (!aborted.get() && !isOwnFault(cause)) {
+                        breakers.recordResult(key, isFailure);
                     }
-                });
+                };
+        return handler()
+                .perform(request)
+                .whenComplete(
+                        (result, failure) -> {
+                            if (!(result instanceof ActionResult.DirectResponse)) {
+                                Throwable cause =
+                                        result instanceof ActionResult.Failed failed
+                                                ? failed.cause()
+                                                : failure;
+                                record.accept(isUpstreamFailure(result), cause);
+                            }
+                        })
+                .thenApply(
+                        result ->
+                                result instanceof ActionResult.DirectResponse direct
+                                        ? observe(direct.response(), record)
+                                        : result);
+    }
+
+    private static ActionResult observe(
+            HttpResponse response, BiConsumer<Boolean, @Nullable Throwable> record) {
+        if (response.status() >= 500) {
+            record.accept(true, null);
+            return new ActionResult.DirectResponse(response);
+        }
+        return new ActionResult.DirectResponse(
+                ResponseObserver.observe(response, cause -> record.accept(cause != null, cause)));
+    }
+
+    private static boolean isOwnFault(@Nullable Throwable failure) {
+        return switch (WampException.unwrap(failure)) {
+            case DecodeLimitException refusal -> refusal.isTemporary();
+            case OutboundException it ->
+                    it.reason() == Reason.REQUEST_BODY || it.reason() == Reason.OVERLOADED;
+            case null, default -> false;
+        };
     }
 
     private boolean isUpstreamFailure(@Nullable ActionResult result) {
-        return switch (result) {
-            case ActionResult.Succeeded done -> false;
-            case ActionResult.Failed failed -> error(failed).isUpstreamFailure();
-            case ActionResult.DirectResponse direct -> direct.response().status() >= 500;
-            case null -> true;
-        };
+        return result == null
+                || (result instanceof ActionResult.Failed failed
+                        && error(failed).isUpstreamFailure());
     }
 
     private ActionError error(ActionResult.Failed failed) {

@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.UnknownActionException;
 import io.patchbay.json.InvalidJsonException;
@@ -9,10 +10,10 @@ import io.patchbay.json.Json;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.reload.DeclaredRecords;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
-import io.patchbay.support.spec.Declaration;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /**
  * Loads a file with one API specification or a list of them, and applies it by the rule of {@link
- * FileOwnership}. If any specification is invalid, nothing changes.
+ * FileOwnership}. If a new or edited specification is invalid, nothing changes. The others are not
+ * checked again, so that one that has lost a file or a plug-in fails alone.
  */
 final class ApiFileLoader implements FileReloader.Loader {
     private static final Logger LOG = LoggerFactory.getLogger(ApiFileLoader.class);
@@ -43,6 +46,9 @@ final class ApiFileLoader implements FileReloader.Loader {
     private final ApiSpecRepository repository;
     private final Store store;
     private final FileOwnership ownership;
+
+    /** The APIs to compile although their records are unchanged. A rejected file keeps them. */
+    private final Set<String> editedSecrets = ConcurrentHashMap.newKeySet();
 
     ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, Store store) {
         this.registry = registry;
@@ -68,24 +74,41 @@ final class ApiFileLoader implements FileReloader.Loader {
             return;
         }
         var apis = new Declarations();
-        for (ConfigReader spec : readSpecs(file)) {
-            CompiledApi api = compile(spec, registry::compile);
-            if (apis.compiled.put(api.id(), api) != null) {
+
+        var edited = new ArrayList<ConfigReader>();
+        for (ConfigReader spec : readSpecs(file, MemoryPolicy.APIS.bytes())) {
+            String id = spec.get("id").asString();
+            if (apis.specs.put(id, spec.asMap()) != null) {
                 throw spec.invalid("id", "a unique ID");
             }
-            apis.specs.put(api.id(), spec.asMap());
+            if (!registry.fileSecrets().isUnchanged(id, spec.asMap(), () -> apis.stored(id))) {
+                edited.add(spec);
+            }
+        }
+        ApiRegistry.requireRoom(
+                edited.stream().mapToLong(it -> ApiCompiler.estimateBytes(it.asMap())).sum());
+        for (ConfigReader spec : edited) {
+            CompiledApi api = compile(spec, registry::compile);
+            apis.validated.put(api.id(), api);
         }
         apis.specs.replaceAll(
                 (id, spec) -> registry.fileSecrets().declare(id, spec, apis.stored(id)));
-        ownership.declare(String.valueOf(file.getFileName()), apis);
-        if (Declaration.isUnresolved(apis.specs)) {
-            registry.refresh(true); // an edited secret changes no record
+        apis.validated.keySet().stream()
+                .filter(id -> Objects.equals(apis.specs.get(id), apis.stored(id)))
+                .forEach(editedSecrets::add);
+        try {
+            ownership.declare(String.valueOf(file.getFileName()), apis);
+        } finally {
+            apis.validated.clear();
         }
+
+        registry.refresh(Set.copyOf(editedSecrets));
+        editedSecrets.clear();
     }
 
     /** The APIs of one version of the file, by ID. */
     private final class Declarations implements DeclaredRecords {
-        private final Map<String, CompiledApi> compiled = new LinkedHashMap<>();
+        private final Map<String, CompiledApi> validated = new ConcurrentHashMap<>();
         private final Map<String, Map<String, Object>> specs = new LinkedHashMap<>();
 
         @Override
@@ -111,8 +134,8 @@ final class ApiFileLoader implements FileReloader.Loader {
         @Override
         public void commit(Set<String> writes, Set<String> removals, List<Change> bookkeeping) {
             List<CompiledApi> written =
-                    compiled.values().stream().filter(api -> writes.contains(api.id())).toList();
-            registry.refresh(false); // at startup, the stored APIs are not compiled yet
+                    specs.keySet().stream().filter(writes::contains).map(this::compiled).toList();
+            registry.refresh(); // at startup, the stored APIs are not compiled yet
             registry.checkConflicts(written, List.copyOf(removals));
             var changes = new ArrayList<>(bookkeeping);
             for (CompiledApi api : written) {
@@ -122,12 +145,22 @@ final class ApiFileLoader implements FileReloader.Loader {
             }
             removals.forEach(id -> changes.add(Change.remove(ApiSpecRepository.CURRENT_MAP, id)));
             store.commit(changes, WriteOrigin.FILE).toCompletableFuture().join();
-            registry.refresh(false);
+            validated.clear();
+            registry.refresh();
+        }
+
+        private CompiledApi compiled(String id) {
+            CompiledApi api = validated.get(id);
+            return api != null
+                    ? api
+                    : registry.compile(
+                            Objects.requireNonNull(specs.get(id)), UnknownKeyPolicy.WARN);
         }
     }
 
-    static List<ConfigReader> readSpecs(Path file) throws IOException, InvalidJsonException {
-        ConfigReader document = ConfigReader.of("", Json.read(Files.readAllBytes(file)));
+    static List<ConfigReader> readSpecs(Path file, long maxBytes)
+            throws IOException, InvalidJsonException {
+        ConfigReader document = ConfigReader.of("", Json.read(Files.readAllBytes(file), maxBytes));
         return document.value() instanceof Map
                 ? List.of(document)
                 : document.items("an API or an array of APIs");

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The literal secrets in this node's API file, which the store does not have. Thread-safe. */
 final class ApiFileSecrets {
@@ -24,12 +25,25 @@ final class ApiFileSecrets {
      */
     synchronized Map<String, Object> declare(
             String id, Map<String, Object> spec, @Nullable Object stored) {
-        var declaration = new Declaration(spec, spec, () -> ApiRedactor.redact(spec));
+        Declaration declaration = declarationOf(spec);
         Declaration replaced = latest.put(id, declaration);
         if (replaced != null && stored != null && resolve(replaced, stored).isPresent()) {
             previous.put(id, replaced);
         }
         return ConfigReader.of("", declaration.storedForm()).asMap();
+    }
+
+    /** Returns whether a specification is that of the last declaration, or else the stored one. */
+    synchronized boolean isUnchanged(
+            String id, Map<String, Object> spec, Supplier<@Nullable Object> stored) {
+        Declaration last = latest.get(id);
+        return last != null
+                ? last.written().equals(spec)
+                : declarationOf(spec).storedForm().equals(stored.get());
+    }
+
+    private static Declaration declarationOf(Map<String, Object> spec) {
+        return new Declaration(spec, spec, () -> ApiRedactor.redact(spec));
     }
 
     /**

@@ -104,7 +104,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
         sessionPool = new SessionPool(sessions, settings.sessionTtl(), System::nanoTime);
         realmTracker = new RealmTracker(sessions);
         var clients = new UpstreamClients(outbound);
-        var forward = new ForwardAction(settings.forwardHosts(), clients::stream);
+        var forward = new ForwardAction(settings.forwardHosts(), clients.health(), clients::stream);
         for (GatewayActionHandler type :
                 List.of(
                         new WampCallAction(),
@@ -127,6 +127,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                         services,
                         clients,
                         this::nodeCount,
+                        realmTracker::isMissing,
                         this::setRouteEnabled);
         procedures =
                 new ApiManagementProcedures(registry, repository, realmTracker, managementExecutor);
@@ -147,7 +148,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     void start() {
         isStarted = true;
         apiFile.poll(); // first, because stored APIs may need its secrets
-        registry.refresh(false);
+        registry.refresh();
         worker.scheduleWithFixedDelay(
                 () -> runLoggingErrors(this::pollFile), 1, 1, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
@@ -157,12 +158,13 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     private void pollFile() {
         apiFile.poll();
         fileOwnership.poll();
+        registry.reportErrors();
     }
 
     private void onCommit(List<Change> committed) {
         if (committed.stream()
                 .anyMatch(change -> change.map().equals(ApiSpecRepository.CURRENT_MAP))) {
-            worker.execute(() -> runLoggingErrors(() -> registry.refresh(false)));
+            worker.execute(() -> runLoggingErrors(registry::refresh));
         }
     }
 
@@ -233,7 +235,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     /** Rebuilds the routes, which include the OpenAPI documents. */
     private void onContractsChanged() {
         if (isStarted && !worker.isShutdown()) {
-            worker.execute(() -> runLoggingErrors(() -> registry.refresh(false)));
+            worker.execute(() -> runLoggingErrors(registry::refresh));
         }
     }
 
@@ -243,12 +245,12 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     }
 
     /**
-     * Recompiles all APIs before the deployment of a plug-in ends. Does nothing after deactivation,
+     * Updates the APIs before the deployment of a plug-in ends. Does nothing after deactivation,
      * when references are still being unbound.
      */
     private void recompile() {
         if (isStarted && !worker.isShutdown()) {
-            runLoggingErrors(() -> registry.refresh(true));
+            runLoggingErrors(registry::refresh);
             worker.execute(apiFile::retryIfRejected);
         }
     }

@@ -79,6 +79,11 @@ final class ApiManagementProcedures {
                     .required(OBJECT, "info", "paths")
                     .optional(OBJECT, "components")
                     .with("additionalProperties", true);
+    private static final Schema UPSTREAM =
+            object("UpstreamServer")
+                    .required(STRING, "url")
+                    .required(enumOf("unknown", "up", "failing"), "state")
+                    .optional(STRING, "error");
     private static final Schema API_REVISION =
             object("ApiRevision")
                     .required(STRING, ID, "realm_uri", "author")
@@ -86,6 +91,7 @@ final class ApiManagementProcedures {
                     .optional(STRING, "name", "host", "error")
                     .optional(OBJECT, "meta")
                     .optional(BOOLEAN, "active")
+                    .optional(UPSTREAM.list(), "upstreams")
                     .optional(STRING.list(), WARNINGS);
     private static final Schema VALIDATION =
             object("ApiValidation")
@@ -283,7 +289,7 @@ final class ApiManagementProcedures {
     private <T> CompletionStage<T> thenRefresh(CompletionStage<T> commit) {
         return commit.thenApplyAsync(
                 result -> {
-                    registry.refresh(false);
+                    registry.refresh();
                     return result;
                 },
                 executor);
@@ -359,7 +365,7 @@ final class ApiManagementProcedures {
 
     private CompletionStage<Payload> info(ManagementCall call) {
         String id = call.stringArg(ID);
-        return completedStage(Payload.of(statusEntry(id, requireApi(id))));
+        return completedStage(Payload.of(statusEntry(id, requireApi(id), registry.errors())));
     }
 
     /** Returns the specifications of all APIs, as Bondy does. */
@@ -384,20 +390,21 @@ final class ApiManagementProcedures {
     /** Returns the result of {@link #info} for all APIs. */
     private CompletionStage<Payload> status(ManagementCall call) {
         var all = new TreeMap<String, Object>();
+        Map<String, String> errors = registry.errors();
         for (String id : repository.all().keySet()) {
-            repository.get(id).ifPresent(stored -> all.put(id, statusEntry(id, stored)));
+            repository.get(id).ifPresent(stored -> all.put(id, statusEntry(id, stored, errors)));
         }
-        registry.errors()
-                .forEach(
-                        (id, error) ->
-                                all.putIfAbsent(
-                                        id, Map.of(ID, id, "active", false, "error", error)));
+        errors.forEach(
+                (id, error) ->
+                        all.putIfAbsent(id, Map.of(ID, id, "active", false, "error", error)));
         return completedStage(call.listResult(List.copyOf(all.values())));
     }
 
-    private Map<String, Object> statusEntry(String id, SpecRevision stored) {
+    private Map<String, Object> statusEntry(
+            String id, SpecRevision stored, Map<String, String> errors) {
         var entry = new LinkedHashMap<>(stored.summary());
-        String error = registry.errors().get(id);
+        String error = errors.get(id);
+        entry.put("upstreams", registry.upstreams(id));
         entry.put("active", error == null);
         if (error != null) {
             entry.put("error", error);

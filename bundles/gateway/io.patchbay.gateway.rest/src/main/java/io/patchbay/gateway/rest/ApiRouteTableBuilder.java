@@ -1,9 +1,8 @@
 package io.patchbay.gateway.rest;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-
 import io.patchbay.api.contract.Catalog;
 import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.LoginEndpoints;
 import io.patchbay.api.http.RequestHandling;
@@ -32,6 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Adds the resources, login endpoints and OpenAPI documents of APIs to a new route table. Not
@@ -86,13 +88,36 @@ final class ApiRouteTableBuilder {
                 }
             }
             securitySchemes.forEach(security -> addLogin(api, version, security));
-            byte[] document =
-                    Json.write(
+            addIfAbsent(api, version, "/openapi.json", new OpenApiHandler(api, version, catalog));
+        }
+    }
+
+    /** Exports the document when it is first requested, because every change builds a new table. */
+    private static final class OpenApiHandler implements HttpHandler {
+        private final Supplier<Object> exporter;
+        private @Nullable CompletableFuture<HttpResponse> response;
+
+        OpenApiHandler(CompiledApi api, ApiVersion version, @Nullable Catalog catalog) {
+            exporter =
+                    () ->
                             new OpenApiExporter(api, version, false)
                                     .withContracts(catalog)
-                                    .document());
-            HttpResponse response = HttpResponse.of(200, "application/json", document);
-            addIfAbsent(api, version, "/openapi.json", request -> completedStage(response));
+                                    .document();
+        }
+
+        @Override
+        public synchronized CompletionStage<HttpResponse> handle(HttpRequest request) {
+            if (response == null) {
+                response =
+                        CompletableFuture.supplyAsync(
+                                () ->
+                                        HttpResponse.of(
+                                                200,
+                                                "application/json",
+                                                Json.write(exporter.get())),
+                                Thread::startVirtualThread);
+            }
+            return response.copy();
         }
     }
 

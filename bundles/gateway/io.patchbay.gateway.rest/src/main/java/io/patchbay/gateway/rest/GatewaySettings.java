@@ -9,6 +9,7 @@ import io.patchbay.api.config.SettingsFile;
 import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.StaticAction;
+import io.patchbay.gateway.rest.action.UpstreamHealth;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.action.WampPublishAction;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
@@ -60,6 +61,7 @@ public record GatewaySettings(
         var forward =
                 new ForwardAction(
                         forwardHosts,
+                        new UpstreamHealth(),
                         (client, request) -> {
                             throw new UnsupportedOperationException();
                         });
@@ -76,7 +78,7 @@ public record GatewaySettings(
         FileReloader.validate(
                 apisFile,
                 file -> {
-                    for (ConfigReader spec : ApiFileLoader.readSpecs(file)) {
+                    for (ConfigReader spec : ApiFileLoader.readSpecs(file, Long.MAX_VALUE)) {
                         try {
                             ApiFileLoader.compile(spec, new ApiCompiler(actions, () -> 1)::compile);
                         } catch (UnknownActionException e) {

@@ -5,6 +5,7 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
@@ -27,6 +28,11 @@ final class RealmTracker implements RealmListener, AutoCloseable {
     @Override
     public void closed(Uri realm) {
         openRealms.remove(realm);
+    }
+
+    /** Returns whether a realm is known not to exist, as opposed to not being loaded yet. */
+    boolean isMissing(Uri realm) {
+        return openRealms.contains(RealmDirectory.MASTER) && !openRealms.contains(realm);
     }
 
     /** Verifies that the realm of an API exists. */

@@ -77,29 +77,36 @@ record TrafficFilter(TrafficPolicy policy) {
 
     private CompletionStage<HttpResponse> applyCache(HttpRequest request, Next next) {
         if (policy.cache().isEmpty() || !request.method().equals("GET")) {
-            return applyConcurrencyLimit(next);
+            return applyConcurrencyLimit(request, next);
         }
         Optional<HttpResponse> cached = policy.cache().get().get(request);
         CompletionStage<HttpResponse> result =
-                cached.isPresent() ? next.handle(cached) : applyConcurrencyLimit(next);
+                cached.isPresent() ? next.handle(cached) : applyConcurrencyLimit(request, next);
         return result.thenApply(response -> ResponseCache.applyIfNoneMatch(request, response));
     }
 
-    private CompletionStage<HttpResponse> applyConcurrencyLimit(Next next) {
+    private CompletionStage<HttpResponse> applyConcurrencyLimit(HttpRequest request, Next next) {
         if (policy.concurrency().isEmpty()) {
             return next.handle(Optional.empty());
         }
         Semaphore permits = policy.concurrency().get();
         return permits.tryAcquire()
                 ? next.handle(Optional.empty())
-                        .whenComplete((result, failure) -> release(permits, result))
+                        .whenComplete((result, failure) -> release(permits, request, result))
                 : completedStage(unavailable("too many concurrent requests"));
     }
 
-    /** Releases the permit, which a WebSocket tunnel holds until it closes. */
-    private static void release(Semaphore permits, @Nullable HttpResponse response) {
-        UpgradedConnection.of(response)
-                .ifPresentOrElse(tunnel -> tunnel.onClose(permits::release), permits::release);
+    /** Releases the permit when the response ends, or its WebSocket tunnel closes. */
+    private static void release(
+            Semaphore permits, HttpRequest request, @Nullable HttpResponse response) {
+        Optional<UpgradedConnection> tunnel = UpgradedConnection.of(response);
+        if (tunnel.isPresent()) {
+            tunnel.get().onClose(permits::release);
+        } else if (response != null && response.stream().isPresent()) {
+            request.exchange().onEnd(permits::release);
+        } else {
+            permits.release();
+        }
     }
 
     static HttpResponse unavailable(String message) {

@@ -41,6 +41,7 @@ class ApiFileLoaderTest {
                         null,
                         new UpstreamClients(null),
                         () -> 1,
+                        realm -> false,
                         enabled -> {});
         Path file = Files.write(directory.resolve("apis.json"), Json.write(List.of(apis)));
         var loader = new ApiFileLoader(registry, specs, store);
@@ -110,7 +111,7 @@ class ApiFileLoaderTest {
         assertThat(registry.fileSecrets().resolve(stored)).isEqualTo(apiWithSecret("a", "hunter2"));
 
         start(cluster.addNode("b"));
-        registry.refresh(true);
+        registry.refresh();
         assertThat(registry.errors().get("shop")).contains("which this node lacks");
         registry.close();
     }

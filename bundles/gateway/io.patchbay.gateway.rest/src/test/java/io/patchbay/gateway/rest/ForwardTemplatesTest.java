@@ -11,6 +11,7 @@ import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.UpstreamClients;
+import io.patchbay.gateway.rest.action.UpstreamHealth;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -36,7 +37,12 @@ class ForwardTemplatesTest {
         var paths = Map.of("/:id/[...]", Map.of("get", Map.of("action", action)));
         var versions = Map.of("1", Map.of("base_path", "/a", "paths", paths));
         var api =
-                new ApiCompiler(Map.of("forward", new ForwardAction(List.of("up"), null)), () -> 1)
+                new ApiCompiler(
+                                Map.of(
+                                        "forward",
+                                        new ForwardAction(
+                                                List.of("up"), new UpstreamHealth(), null)),
+                                () -> 1)
                         .compile(
                                 Map.of("id", "t", "realm_uri", "realm1", "versions", versions),
                                 UnknownKeyPolicy.REJECT);

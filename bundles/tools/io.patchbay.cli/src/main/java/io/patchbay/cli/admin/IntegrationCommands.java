@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -48,12 +50,7 @@ public final class IntegrationCommands {
                 "Manage the REST APIs of the gateway.",
                 post("list", "/services/call", "List the APIs.")
                         .options(Nodes.ONE)
-                        .exchange(
-                                call ->
-                                        call.client()
-                                                .callOn(
-                                                        call.invocation().find(Nodes.ONE),
-                                                        "bondy.http_gateway.api.status"))
+                        .exchange(IntegrationCommands::listApis)
                         .columns(
                                 "id",
                                 "realm=realm_uri",
@@ -62,6 +59,13 @@ public final class IntegrationCommands {
                                 "active",
                                 "author",
                                 "error"),
+                post(
+                                "upstreams",
+                                "/services/call",
+                                "List the upstream servers of the APIs, with the outcome of their latest request.")
+                        .options(Nodes.ONE)
+                        .exchange(IntegrationCommands::listUpstreams)
+                        .columns("api", "url", "state", "error"),
                 post("load", "/services/load_api_spec?details=true", "Load or replace an API.")
                         .example("shop.json")
                         .options(SPECIFICATION)
@@ -89,6 +93,23 @@ public final class IntegrationCommands {
                         .exchange(IntegrationCommands::deleteApi)
                         .confirm("Delete API {api}?")
                         .done("Deleted API {api}."));
+    }
+
+    private static @Nullable Object listApis(AdminRequest.Call call) throws IOException {
+        return call.client()
+                .callOn(call.invocation().find(Nodes.ONE), "bondy.http_gateway.api.status");
+    }
+
+    private static Object listUpstreams(AdminRequest.Call call) throws IOException {
+        var rows = new ArrayList<Object>();
+        for (Object api : JsonValues.asArray(listApis(call))) {
+            for (Object server : JsonValues.asArray(JsonValues.get(api, "upstreams"))) {
+                var row = new LinkedHashMap<Object, @Nullable Object>(JsonValues.asObject(server));
+                row.put("api", JsonValues.get(api, "id"));
+                rows.add(row);
+            }
+        }
+        return rows;
     }
 
     /** Looks the API up first, because the router does not report the deletion of an unknown ID. */

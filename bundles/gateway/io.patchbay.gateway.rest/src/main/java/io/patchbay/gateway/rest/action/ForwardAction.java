@@ -14,6 +14,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.outbound.ClientRequest;
 import io.patchbay.api.outbound.OutboundException;
+import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.rest.action.UpstreamPool.Server;
 import io.patchbay.json.InvalidJsonException;
@@ -65,6 +66,7 @@ public final class ForwardAction implements GatewayActionHandler {
     private static final byte[] EMPTY_BODY = {};
 
     private final List<String> allowedHosts;
+    private final UpstreamHealth health;
     private final BiFunction<UpstreamClients.Key, ClientRequest, CompletableFuture<HttpResponse>>
             http;
 
@@ -79,8 +81,10 @@ public final class ForwardAction implements GatewayActionHandler {
      */
     public ForwardAction(
             List<String> allowedHosts,
+            UpstreamHealth health,
             BiFunction<UpstreamClients.Key, ClientRequest, CompletableFuture<HttpResponse>> http) {
         this.allowedHosts = allowedHosts;
+        this.health = health;
         this.http = http;
     }
 
@@ -140,11 +144,9 @@ public final class ForwardAction implements GatewayActionHandler {
     private UpstreamPool pool(Map<String, ?> action) {
         return pools.get(
                 Objects.requireNonNullElse(action.get(ForwardTemplates.HOST), ""),
-                host -> {
-                    List<?> hosts = host instanceof List<?> list ? list : List.of(host);
-                    List<String> urls = hosts.stream().map(String::valueOf).toList();
-                    return new UpstreamPool(urls, allowedHosts, System::nanoTime);
-                });
+                host ->
+                        new UpstreamPool(
+                                UpstreamPool.urlsOf(host), allowedHosts, System::nanoTime));
     }
 
     @Override
@@ -208,7 +210,7 @@ public final class ForwardAction implements GatewayActionHandler {
         private final List<Server> tried = new ArrayList<>(1);
         private final long startNanos = System.nanoTime();
         private long retries;
-        private long attemptDeadlineNanos;
+
         private volatile boolean isAborted;
 
         ForwardedRequest(ActionRequest request) {
@@ -287,7 +289,7 @@ public final class ForwardAction implements GatewayActionHandler {
                 tried.add(server);
             }
             ClientRequest sent = requestTo(server);
-            attemptDeadlineNanos = System.nanoTime() + millis("timeout").toNanos();
+
             var client =
                     (UpstreamClients.Key)
                             Objects.requireNonNull(action.get(ForwardTemplates.CLIENT));
@@ -308,20 +310,27 @@ public final class ForwardAction implements GatewayActionHandler {
         private CompletionStage<ActionResult> onFailure(
                 Server server, ClientRequest sent, Throwable failure) {
             OutboundException cause = OutboundException.of(failure);
-            if (isServerAtFault(sent, cause)) {
-                reportFailure(server, cause.getMessage());
-                if (mayFailOver(sent, cause) || takeRetry(cause.isUnsent() || sent.isRetryable())) {
+            boolean isAtFault = reportFailure(server, cause);
+            if (isAtFault || (cause.reason() == Reason.OVERLOADED && !isAborted)) {
+                if (mayFailOver(sent, cause)
+                        || (isAtFault && takeRetry(cause.isUnsent() || sent.isRetryable()))) {
                     return send();
                 }
             }
             return completedStage(upstreamFailure(failure, "upstream server is unreachable"));
         }
 
-        /** A slow or broken upload is the client's doing, and must not take a server out. */
-        private boolean isServerAtFault(ClientRequest sent, OutboundException cause) {
-            return !isAborted
-                    && cause.reason() != OutboundException.Reason.CREDENTIALS
-                    && (cause.isUnsent() || sent.stream().isEmpty());
+        /** Returns whether the server is at fault, and is therefore avoided. */
+        private boolean reportFailure(Server server, OutboundException cause) {
+            if (isAborted || cause.reason() == Reason.REQUEST_BODY) {
+                return false;
+            }
+            if (cause.reason() == Reason.CREDENTIALS || cause.reason() == Reason.OVERLOADED) {
+                health.reportFailure(server.origin, cause.getMessage());
+                return false;
+            }
+            reportFailure(server, cause.getMessage());
+            return true;
         }
 
         /** Returns whether another server gets the request, even without {@code retries}. */
@@ -338,6 +347,7 @@ public final class ForwardAction implements GatewayActionHandler {
         }
 
         private void reportFailure(Server server, String reason) {
+            health.reportFailure(server.origin, reason);
             if (pool.report(server, true)) {
                 LOG.warn(
                         pool.name(),
@@ -351,15 +361,16 @@ public final class ForwardAction implements GatewayActionHandler {
         }
 
         private CompletionStage<ActionResult> onResponse(
-                Server server, ClientRequest sent, HttpResponse response) {
-            int status = response.status();
+                Server server, ClientRequest sent, HttpResponse head) {
+            int status = head.status();
+            HttpResponse response = head;
             if (UNAVAILABLE_STATUSES.contains(status)) {
                 reportFailure(server, "HTTP status " + status);
                 if (takeRetry(sent.isRetryable())) {
                     return aggregateBody(response).handle((a, b) -> a).thenCompose(a -> send());
                 }
-            } else {
-                pool.report(server, false);
+            } else if (status == 101 || (status >= 200 && status <= 599)) {
+                response = ResponseObserver.observe(head, failure -> onEnd(server, failure));
             }
             if (UpgradedConnection.of(response).isPresent()) {
                 return completedStage(passThrough(response));
@@ -367,11 +378,13 @@ public final class ForwardAction implements GatewayActionHandler {
             if (status < 200 || status > 599) {
                 aggregateBody(response).cancel(true);
                 String message = "upstream server returned an invalid HTTP status";
+                reportFailure(server, message);
                 return completedStage(failed(502, BAD_GATEWAY, message));
             }
             HttpResponse rewritten = withPublicUrls(response, sent);
             return request.hasResponseTemplate()
                     ? aggregateBody(response)
+                            .whenComplete((bytes, error) -> reportIfLate(server, error))
                             .handle(
                                     (bytes, error) ->
                                             toResult(
@@ -380,6 +393,33 @@ public final class ForwardAction implements GatewayActionHandler {
                                                     error,
                                                     exchange.openDecodeBudget()))
                     : completedStage(passThrough(rewritten));
+        }
+
+        private void onEnd(Server server, @Nullable Throwable failure) {
+            if (failure == null) {
+                pool.report(server, false);
+                health.reportSuccess(server.origin);
+            } else {
+                OutboundException cause = OutboundException.of(failure);
+                if (reportFailure(server, cause)) {
+                    LOG.warn(
+                            server.origin,
+                            "body",
+                            "Upstream response was cut off",
+                            "upstream",
+                            server.origin,
+                            "request_id",
+                            exchange.requestId(),
+                            "reason",
+                            cause.getMessage());
+                }
+            }
+        }
+
+        private void reportIfLate(Server server, @Nullable Throwable failure) {
+            if (failure instanceof TimeoutException) {
+                reportFailure(server, "the response body did not arrive in time");
+            }
         }
 
         private HttpResponse withPublicUrls(HttpResponse response, ClientRequest sent) {
@@ -392,12 +432,12 @@ public final class ForwardAction implements GatewayActionHandler {
                     .rewrite(response);
         }
 
-        /** Aggregates the response body within the remaining request timeout. */
+        /** The whole body must arrive within the timeout, because the client sees no progress. */
         private CompletableFuture<byte[]> aggregateBody(HttpResponse response) {
             var stream = response.stream().orElseThrow();
             var bytes = BodyAggregator.aggregate(stream, MAX_RESPONSE_BYTES, exchange);
             exchange.onAbort(() -> bytes.cancel(true));
-            return bytes.orTimeout(attemptDeadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return bytes.orTimeout(millis("timeout").toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -407,10 +447,16 @@ public final class ForwardAction implements GatewayActionHandler {
         boolean isTimeout =
                 cause instanceof TimeoutException
                         || (cause instanceof OutboundException outbound && outbound.isTimeout());
-        ActionResult.Failed result =
-                isTimeout
-                        ? failed(504, "bondy.error.timeout", "upstream server timed out")
-                        : failed(502, BAD_GATEWAY, fallbackMessage);
+        ActionResult.Failed result = failed(502, BAD_GATEWAY, fallbackMessage);
+        if (isTimeout) {
+            result = failed(504, "bondy.error.timeout", "upstream server timed out");
+        } else if (cause instanceof OutboundException it && it.reason() == Reason.OVERLOADED) {
+            result =
+                    failed(
+                            503,
+                            "wamp.error.unavailable",
+                            "too many requests wait for the upstream server");
+        }
         return new ActionResult.Failed(result.error(), cause);
     }
 

@@ -169,6 +169,16 @@ public final class ForwardTemplates {
         }
     }
 
+    /** Returns the origins of the upstream servers, or none if they depend on the request. */
+    public List<String> origins() {
+        if (!host.isConstant()) {
+            return List.of();
+        }
+        var pool =
+                new UpstreamPool(UpstreamPool.urlsOf(host.evaluate(Map.of())), List.of(), () -> 0);
+        return pool.servers().stream().map(server -> server.origin).toList();
+    }
+
     UpstreamClients.Key client() {
         return client;
     }

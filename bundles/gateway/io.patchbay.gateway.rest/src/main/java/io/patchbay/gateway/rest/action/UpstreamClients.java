@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class UpstreamClients implements AutoCloseable {
     private final Outbound outbound;
+    private final UpstreamHealth health = new UpstreamHealth();
     private final Map<Key, OutboundClient> clients = new HashMap<>();
 
     /** The clients by the identity of their actions' keys, which are costly to compare. */
@@ -42,8 +44,13 @@ public final class UpstreamClients implements AutoCloseable {
         outbound.validate(action.connectionSource());
     }
 
-    /** Opens the clients of these actions, and closes all others. */
-    public synchronized void retain(List<ForwardTemplates> actions) {
+    public UpstreamHealth health() {
+        return health;
+    }
+
+    /** Opens the clients of these actions and tracks their servers, and drops all others. */
+    public synchronized void retain(List<ForwardTemplates> actions, Set<String> origins) {
+        health.retain(origins);
         var unused = new HashMap<>(clients);
         var opened = new IdentityHashMap<Key, OutboundClient>();
         for (ForwardTemplates action : actions) {
@@ -74,6 +81,7 @@ public final class UpstreamClients implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
+        health.close();
         clients.values().forEach(OutboundClient::close);
     }
 }

@@ -3,9 +3,12 @@ package io.patchbay.gateway.rest.action;
 import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.wamp.format.LetterCase;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -26,6 +29,7 @@ final class UpstreamPool {
     static final class Server {
         final UrlBuilder url;
         final URI base;
+        final String origin;
         private volatile boolean hasFailed;
         private volatile long nextTrialNanos;
 
@@ -35,10 +39,7 @@ final class UpstreamPool {
             if (base.getRawQuery() != null) {
                 throw new IllegalArgumentException("the upstream URL has a query");
             }
-        }
-
-        private String origin() {
-            return LetterCase.lower(base.getScheme() + "://" + base.getRawAuthority());
+            origin = LetterCase.lower(base.getScheme() + "://" + base.getRawAuthority());
         }
     }
 
@@ -50,10 +51,16 @@ final class UpstreamPool {
     UpstreamPool(List<String> baseUrls, List<String> allowedHosts, LongSupplier clock) {
         this.servers = baseUrls.stream().distinct().map(Server::new).toList();
         this.clock = clock;
-        this.name = servers.stream().map(Server::origin).collect(Collectors.joining(","));
+        this.name = servers.stream().map(server -> server.origin).collect(Collectors.joining(","));
         if (servers.isEmpty() || !servers.stream().allMatch(it -> isAllowed(it, allowedHosts))) {
             throw new IllegalArgumentException("the host is not allowed by forward.hosts");
         }
+    }
+
+    /** Returns the URLs in the value of {@code host}, which is one URL or a list. */
+    static List<String> urlsOf(@Nullable Object host) {
+        List<?> hosts = host instanceof List<?> list ? list : Collections.singletonList(host);
+        return hosts.stream().map(String::valueOf).toList();
     }
 
     private static boolean isAllowed(Server server, List<String> patterns) {

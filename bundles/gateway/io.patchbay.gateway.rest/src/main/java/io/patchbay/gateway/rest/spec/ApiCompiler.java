@@ -11,9 +11,11 @@ import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.gateway.rest.traffic.CacheScope;
 import io.patchbay.http.spi.PathPattern;
 import io.patchbay.support.http.CorsPolicy;
+import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +36,7 @@ import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates a specification and compiles it to an {@link CompiledApi}. */
 public final class ApiCompiler {
@@ -43,6 +46,8 @@ public final class ApiCompiler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiCompiler.class);
     private static final int MAX_ID_LENGTH = 254;
+    private static final long API_BYTES = 8 * 1024;
+    private static final long OPERATION_BYTES = MemoryPolicy.objectBytes(4 * 1024);
     private static final String STATUS = "status_code";
 
     private static final Pattern LANGUAGE = Pattern.compile("[A-Za-z0-9-]+");
@@ -98,7 +103,41 @@ public final class ApiCompiler {
                 realm,
                 active,
                 fieldNames.ignoredFields(),
-                source);
+                source,
+                estimateBytes(ConfigReader.of("", document).asMap()));
+    }
+
+    /**
+     * Estimates the heap that a specification takes once it is compiled and routed, in bytes. It
+     * need not be valid, so that one that is too large can be refused before it is compiled.
+     */
+    public static long estimateBytes(Map<String, Object> spec) {
+        long bytes = API_BYTES + 2 * DecodeBudget.sizeOf(spec); // a file keeps its own copy
+        for (Map<?, ?> version : objectsIn(spec.get("versions"))) {
+            long inherited = inheritedBytes(spec) + inheritedBytes(version);
+            for (Map<?, ?> path : objectsIn(version.get("paths"))) {
+                long operations = METHODS.stream().filter(path::containsKey).count();
+                bytes += operations * (OPERATION_BYTES + inherited + inheritedBytes(path));
+            }
+        }
+        return bytes;
+    }
+
+    private static List<Map<?, ?>> objectsIn(@Nullable Object section) {
+        return section instanceof Map<?, ?> map
+                ? map.values().stream()
+                        .filter(Map.class::isInstance)
+                        .<Map<?, ?>>map(it -> (Map<?, ?>) it)
+                        .toList()
+                : List.of();
+    }
+
+    /** Each operation compiles the settings that it inherits. */
+    private static long inheritedBytes(Map<?, ?> scope) {
+        return Stream.concat(Stream.of("defaults"), SpecScope.INHERITABLE_SETTINGS.stream())
+                .filter(scope::containsKey)
+                .mapToLong(name -> DecodeBudget.sizeOf(scope.get(name)))
+                .sum();
     }
 
     /** Returns whether an API can have the ID. */

@@ -12,6 +12,7 @@ import java.util.Map;
  * @param versions the active versions
  * @param ignoredFields the JSON Pointers of ignored fields
  * @param source the source document without {@code versions}
+ * @param estimatedBytes see {@link ApiCompiler#estimateBytes}
  */
 public record CompiledApi(
         String id,
@@ -20,4 +21,5 @@ public record CompiledApi(
         Uri realm,
         List<ApiVersion> versions,
         List<String> ignoredFields,
-        Map<String, Object> source) {}
+        Map<String, Object> source,
+        long estimatedBytes) {}

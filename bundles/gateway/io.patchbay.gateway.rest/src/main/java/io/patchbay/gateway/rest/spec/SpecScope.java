@@ -71,6 +71,9 @@ final class SpecScope {
     private final Map<String, Object> codes;
     private final ExpressionCompiler expressions;
 
+    /** Shared with the scopes that inherit it, because it is a third of an operation's size. */
+    private @Nullable ErrorStatusMapping statusCodes;
+
     private SpecScope(
             FieldNameValidator fieldNames,
             ConfigReader node,
@@ -115,8 +118,15 @@ final class SpecScope {
         if (childNode.has("defaults")) {
             fieldNames.check(own, INHERITABLE_SETTINGS);
         }
-        return new SpecScope(
-                fieldNames, childNode, mergedVariables, overlay(inherited, own), mergedCodes);
+        var child =
+                new SpecScope(
+                        fieldNames,
+                        childNode,
+                        mergedVariables,
+                        overlay(inherited, own),
+                        mergedCodes);
+        child.statusCodes = childNode.has("status_codes") ? null : statusCodes();
+        return child;
     }
 
     /** Returns a copy of {@code base} overlaid with the fields of an object. */
@@ -159,7 +169,10 @@ final class SpecScope {
     }
 
     ErrorStatusMapping statusCodes() {
-        return ErrorStatusMapping.of(codes, node.get("status_codes").path());
+        if (statusCodes == null) {
+            statusCodes = ErrorStatusMapping.of(codes, node.get("status_codes").path());
+        }
+        return statusCodes;
     }
 
     /** Returns whether the field is set in this node or in the defaults. */

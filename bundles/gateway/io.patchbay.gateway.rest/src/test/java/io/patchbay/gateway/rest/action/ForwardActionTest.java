@@ -49,7 +49,8 @@ class ForwardActionTest {
 
     private final Map<String, Object> fields = new HashMap<>();
     private final Map<String, OutboundException> failures = new HashMap<>();
-    private final ForwardAction forward = new ForwardAction(List.of(), (key, it) -> respond(it));
+    private final ForwardAction forward =
+            new ForwardAction(List.of(), new UpstreamHealth(), (key, it) -> respond(it));
     private int status;
 
     private CompletableFuture<HttpResponse> respond(ClientRequest request) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.StaticAction;
+import io.patchbay.gateway.rest.action.UpstreamHealth;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.json.Json;
 import io.patchbay.support.spec.UnknownKeyPolicy;
@@ -41,6 +42,7 @@ class ApiCompilerTest {
                             "forward",
                                     new ForwardAction(
                                             List.of(),
+                                            new UpstreamHealth(),
                                             (client, request) -> new CompletableFuture<>())),
                     () -> 1);
 
