@@ -351,7 +351,9 @@ class LinkAndMappingManagerTest {
         long limit = NodeMemory.SHARED.bridges().limit();
         try {
             budget.add(limit);
-            assertThat(reserve.tryAdd(limit, TurnQueue.OUTBOUND.newTurn(() -> {}), false)).isTrue();
+            // The mapping may have the reserve until its attempt has failed.
+            TurnQueue.Turn first = TurnQueue.OUTBOUND.newTurn(() -> {});
+            await(() -> reserve.tryAdd(limit, first, false));
             onHealthCheck =
                     () -> {
                         faultEntered.release();
