@@ -102,7 +102,7 @@ final class ApiFileLoader implements FileReloader.Loader {
             apis.validated.clear();
         }
 
-        registry.refresh(Set.copyOf(editedSecrets));
+        registry.refresh(editedSecrets);
         editedSecrets.clear();
     }
 

@@ -8,6 +8,7 @@ import io.netty.handler.codec.compression.JdkZlibEncoder;
 import io.netty.handler.codec.compression.ZlibWrapper;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.net.http.OutgoingBody;
+import io.patchbay.support.memory.MemoryPolicy;
 
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ public final class GzipCompressor implements OutgoingBody.Compressor {
             Pattern.compile("(?i)(^|,)\\s*gzip\\s*($|,|;(?!\\s*q=0(\\.0*)?\\s*($|[,;])))");
 
     /** Each compressor holds 256 KiB of native memory, a slow client's for a long time. */
-    private static final long MAX_OPEN = Runtime.getRuntime().maxMemory() / (2 << 20);
+    private static final long MAX_OPEN = MemoryPolicy.DOCUMENT.bytes() / (256 * 1024);
 
     private static final AtomicInteger OPEN = new AtomicInteger();
 
