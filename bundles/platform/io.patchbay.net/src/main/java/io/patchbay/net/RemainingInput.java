@@ -13,11 +13,16 @@ public interface RemainingInput {
     /** Fills an empty direct buffer without blocking. It stays empty at the end of the input. */
     void readInto(ByteBuf buffer) throws IOException;
 
-    /** Passes one read to the pipeline, or closes the channel at the end of the input. */
-    default void read(Channel channel, int maxBytes) {
+    /** Keeps the decoders of a channel from asking Netty for more input. Idempotent. */
+    static void stopPolling(Channel channel) {
         if (channel.isActive() && channel.pipeline().get(ReadSuppressor.class) == null) {
             channel.pipeline().addFirst(new ReadSuppressor());
         }
+    }
+
+    /** Passes one read to the pipeline, or closes the channel at the end of the input. */
+    default void read(Channel channel, int maxBytes) {
+        stopPolling(channel);
         ByteBuf buffer = channel.alloc().directBuffer(maxBytes);
         try {
             readInto(buffer);

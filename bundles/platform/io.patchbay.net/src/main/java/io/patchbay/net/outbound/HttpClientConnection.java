@@ -197,6 +197,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
             return READ_BYTES;
         }
         inboundQueue.keepPaused();
+        RemainingInput.stopPolling(channel); // TLS would repeat the empty read without end
         return 0;
     }
 
