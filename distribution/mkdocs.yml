@@ -28,7 +28,6 @@ markdown_extensions:
   # Allows code blocks in list items.
   - pymdownx.superfences
 
-# Individual decision records are listed in decisions/README.md.
 nav:
   - Home: README.md
   - Getting started:
@@ -71,11 +70,9 @@ nav:
       - Operations:
           - Web console: guides/console.md
           - Observability: guides/observability.md
-          - The store: guides/store.md
           - Backup and upgrade: guides/backup-and-upgrade.md
-          - Bundles and features: guides/deployment.md
+          - Plug-ins: guides/plugins.md
           - Updating system bundles: guides/updating-system-bundles.md
-          - Diagnose traffic: guides/traffic.md
           - Troubleshooting: guides/troubleshooting.md
       - Plug-in development:
           - Writing a plug-in: guides/writing-a-plugin.md
@@ -92,9 +89,6 @@ nav:
       - Security: concepts/security.md
       - Memory budgets: concepts/memory.md
       - Replication: concepts/replication.md
-      - Scaling replication: concepts/replication-scaling.md
-      - Plug-in failures: concepts/plugin-failures.md
-      - Architecture: concepts/architecture.md
   - Reference:
       - Administration:
           - Configuration: reference/configuration.md
@@ -108,7 +102,6 @@ nav:
           - Expressions: reference/expressions.md
           - API specifications: reference/gateway.md
           - Relay settings and forwarding: reference/relay.md
-          - Bundle lifecycle: reference/deployment.md
           - Bridge failures: reference/bridge-failures.md
           - Links and mappings: reference/bridges.md
           - Connectors and converters: reference/connectors.md
@@ -124,4 +117,3 @@ nav:
           - Presence: reference/presence.md
           - Testaments: reference/testaments.md
           - Payload passthru mode: reference/payload-passthru.md
-  - Decisions: decisions/README.md

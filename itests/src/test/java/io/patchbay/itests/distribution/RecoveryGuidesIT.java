@@ -258,7 +258,7 @@ class RecoveryGuidesIT {
     }
 
     private static void purgeDetachedLog(RouterProcess n1, RouterProcess n2) throws Exception {
-        Section section = Section.of("store.md", "Detached data");
+        Section section = Section.of(BACKUP_GUIDE, "Detached data");
         String id;
         try (Stream<Path> logs = Files.list(n1.base().resolve("data/eventlog"))) {
             id = "history." + logs.findAny().orElseThrow().getFileName();
@@ -312,7 +312,7 @@ class RecoveryGuidesIT {
         run(node, "realm create kept");
         String backup = createBackup(node).toString();
         publish(node, 2);
-        Section section = Section.of("store.md", "Repair a corrupt store");
+        Section section = Section.of(BACKUP_GUIDE, "Repair a corrupt store");
         String restore =
                 section.command("store restore").replace("BACKUP", backup + " etc/backup.key");
 

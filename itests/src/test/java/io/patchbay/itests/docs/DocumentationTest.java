@@ -23,10 +23,7 @@ class DocumentationTest {
 
     @Test
     void everyPageIsInIndexAndNavigation() throws IOException {
-        List<String> pages =
-                pagesBelow(DOCS).stream()
-                        .filter(page -> !page.matches("decisions/[0-9].*"))
-                        .toList();
+        List<String> pages = pagesBelow(DOCS);
         String navigation = Files.readString(ROOT.resolve("distribution/mkdocs.yml"));
 
         assertThat(indexLinks(DOCS)).containsAll(pages);
@@ -37,7 +34,7 @@ class DocumentationTest {
 
     @Test
     void everyDecisionRecordIsInItsIndex() throws IOException {
-        Path decisions = DOCS.resolve("decisions");
+        Path decisions = ROOT.resolve("distribution/contributing/decisions");
 
         assertThat(indexLinks(decisions)).containsAll(pagesBelow(decisions));
     }

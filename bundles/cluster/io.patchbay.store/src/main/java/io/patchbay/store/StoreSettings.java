@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** The settings of the store. */
 @SettingsFile(pid = StoreComponent.PID)
-@Description("The store of this node and its backups. See docs/guides/store.md.")
+@Description("The store of this node and its backups. See docs/guides/backup-and-upgrade.md.")
 record StoreSettings(
         @Setting(key = "data.dir", byDefault = "data/store", restart = true)
                 @Description("Directory of the store's files.")

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** The settings of the deployer. */
 @SettingsFile(pid = DeployerComponent.PID)
-@Description("Deployment of the jars in deploy/. See docs/guides/deployment.md.")
+@Description("Deployment of the jars in deploy/. See docs/guides/plugins.md.")
 record DeployerSettings(
         @Setting(key = "timeout", byDefault = "20s", min = "1s", max = "1h")
                 @Description(

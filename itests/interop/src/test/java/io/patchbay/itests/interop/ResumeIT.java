@@ -69,7 +69,7 @@ class ResumeIT {
         }
 
         assertThat(LISTING.matcher(Files.readString(PAGE)).results())
-                .hasSizeGreaterThan(PROGRAMS.size())
+                .hasSize(2)
                 .allSatisfy(listing -> assertThat(files).contains(listing.group(1)));
     }
 

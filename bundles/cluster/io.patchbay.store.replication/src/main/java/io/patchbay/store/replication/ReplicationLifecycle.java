@@ -545,7 +545,7 @@ final class ReplicationLifecycle implements ClusterIdentity, DataHolder, AutoClo
         if (local.damage().isPresent()) {
             var others = new TreeSet<>(members().active());
             others.remove(node);
-            return " (%srestore a backup; see docs/guides/store.md)"
+            return " (%srestore a backup; see docs/guides/backup-and-upgrade.md)"
                     .formatted(
                             others.isEmpty()
                                     ? ""

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * The state machine of a component's copies of logs or queues, which decides whether the node is
- * ready. The table of its transitions is in {@code docs/concepts/architecture.md}.
+ * ready. The table of its transitions is in {@code distribution/contributing/architecture.md}.
  *
  * <p>An empty directory can mean that data is new or that it is lost, and a directory with files
  * can hold all of the data or half of it. The states therefore derive from two recorded facts:

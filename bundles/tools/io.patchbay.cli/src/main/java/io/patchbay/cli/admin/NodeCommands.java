@@ -30,7 +30,7 @@ public final class NodeCommands {
     private static final Duration BACKUP_POLL_INTERVAL = Duration.ofMillis(100);
     private static final String BUNDLE = "/bundles/{bundle}";
     private static final String DEPLOYMENT_NOTE =
-            "Requires api.enabled = true in etc/io.patchbay.deployer.cfg; see docs/guides/deployment.md.";
+            "Requires api.enabled = true in etc/io.patchbay.deployer.cfg; see docs/guides/plugins.md.";
 
     private static final Option JAR = Option.parameter("JAR", "Bundle file.");
     private static final Option ALL_BUNDLES =

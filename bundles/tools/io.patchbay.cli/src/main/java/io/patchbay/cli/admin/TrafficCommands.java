@@ -86,7 +86,7 @@ public final class TrafficCommands {
                                 "top",
                                 "Show the busiest or slowest sessions, procedures and topics of all nodes.")
                         .details(
-                                "On a terminal, the view is refreshed until you press q. Rates are per second, and 'in' is the direction from the client. See docs/guides/traffic.md.")
+                                "On a terminal, the view is refreshed until you press q. Rates are per second, and 'in' is the direction from the client. See docs/guides/troubleshooting.md.")
                         .example(
                                 "",
                                 "--sort queue_bytes",

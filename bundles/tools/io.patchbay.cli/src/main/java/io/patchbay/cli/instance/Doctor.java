@@ -283,7 +283,7 @@ public final class Doctor {
                     Finding.error(
                             "store",
                             store + " is missing",
-                            "unless another node has the records, see docs/guides/store.md"));
+                            "unless another node has the records, see docs/guides/backup-and-upgrade.md"));
         } else if (!Files.getOwner(store).getName().equals(System.getProperty("user.name"))) {
             // Recovery writes files, which the router's account could not open afterwards.
             findings.add(
@@ -305,7 +305,7 @@ public final class Doctor {
                             : Finding.error(
                                     "store",
                                     output,
-                                    "run 'patchbay store salvage' or 'patchbay store restore'; see docs/guides/store.md"));
+                                    "run 'patchbay store salvage' or 'patchbay store restore'; see docs/guides/backup-and-upgrade.md"));
         }
     }
 }
