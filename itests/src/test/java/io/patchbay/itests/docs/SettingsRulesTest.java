@@ -51,6 +51,9 @@ class SettingsRulesTest {
     void namesImplyTheTypeAndValuesHaveUnits(Class<?> type) {
         for (SettingKey key : SettingsBinder.keys(type)) {
             String name = key.setting().key();
+            assertThat(key.setting().writable())
+                    .as("named nodes share all paths but these: %s", name)
+                    .isEqualTo(name.endsWith(".dir") || name.equals("unix.path"));
             assertThat(key.isSize())
                     .as("exactly the sizes end in limit or threshold: %s", name)
                     .isEqualTo(name.matches(".*\\.(limit|threshold)"));

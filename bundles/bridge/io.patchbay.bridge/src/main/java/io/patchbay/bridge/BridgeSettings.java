@@ -23,7 +23,7 @@ public record BridgeSettings(
                         "JSON file that defines links and mappings. It is reloaded when it"
                                 + " changes.")
                 Path file,
-        @Setting(key = "data.dir", byDefault = "data/bridge", restart = true)
+        @Setting(key = "data.dir", byDefault = "data/bridge", restart = true, writable = true)
                 @Description(
                         "Directory for queues and dead letters. A new directory is"
                                 + " accessible only to the router's account.")

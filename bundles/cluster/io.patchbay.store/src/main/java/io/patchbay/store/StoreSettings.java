@@ -16,7 +16,7 @@ import java.util.Optional;
 @SettingsFile(pid = StoreComponent.PID)
 @Description("The store of this node and its backups. See docs/guides/backup-and-upgrade.md.")
 record StoreSettings(
-        @Setting(key = "data.dir", byDefault = "data/store", restart = true)
+        @Setting(key = "data.dir", byDefault = "data/store", restart = true, writable = true)
                 @Description("Directory of the store's files.")
                 Path directory,
         @Setting(key = "value.limit", byDefault = "4MiB", min = "1KiB", max = "64MiB")
@@ -27,7 +27,7 @@ record StoreSettings(
                         "Maximum size of the write queue, capped at 1/64 of the heap."
                                 + " Further writes are rejected.")
                 long writeQueueLimit,
-        @Setting(key = "backup.dir", byDefault = "data/backup")
+        @Setting(key = "backup.dir", byDefault = "data/backup", writable = true)
                 @Description(
                         "Directory in which backups are created and from which they are restored.")
                 Path backupDirectory,

@@ -17,7 +17,7 @@ import java.util.Set;
  * differ between listeners.
  */
 public record ListenerOptions(
-        @Setting(key = "unix.path")
+        @Setting(key = "unix.path", writable = true)
                 @Description("Path of an additional Unix domain socket (Linux only).")
                 Optional<Path> unixPath,
         @Setting(key = "unix.permissions", byDefault = "rw-rw----")

@@ -11,7 +11,7 @@ import java.time.Duration;
 @SettingsFile(pid = EventLogSettings.PID)
 @Description("Event history. See docs/reference/event-history.md.")
 public record EventLogSettings(
-        @Setting(key = "data.dir", byDefault = "data/eventlog", restart = true)
+        @Setting(key = "data.dir", byDefault = "data/eventlog", restart = true, writable = true)
                 @Description(
                         "Directory for the logs. A new directory is accessible only to the router's account.")
                 Path directory,

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.mapping;
 
 import io.patchbay.api.bridge.ConverterFactory;
+import io.patchbay.api.internal.NodePaths;
 import io.patchbay.bridge.convert.ConverterLookup;
 import io.patchbay.bridge.convert.PayloadEncoding;
 import io.patchbay.bridge.spec.EncodingSpec;
@@ -41,7 +42,7 @@ public final class ConverterRegistry {
             Path baseDirectory,
             UnaryOperator<Map<String, Object>> secretResolver,
             Supplier<Duration> timeout) {
-        this.baseDirectory = baseDirectory;
+        this.baseDirectory = NodePaths.sharedBase(baseDirectory);
         this.secretResolver = secretResolver;
         this.timeout = timeout;
     }

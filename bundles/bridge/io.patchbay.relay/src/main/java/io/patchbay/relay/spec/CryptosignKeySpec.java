@@ -2,6 +2,8 @@ package io.patchbay.relay.spec;
 
 import static io.patchbay.support.spec.RecordBinder.require;
 
+import io.patchbay.api.internal.NodePaths;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +65,7 @@ public record CryptosignKeySpec(
         String source = privkeyFile.or(() -> privkeyEnvVar).orElseThrow();
         String key =
                 privkeyFile.isPresent()
-                        ? Files.readString(base.resolve(source))
+                        ? Files.readString(NodePaths.resolve(base, Path.of(source)))
                         : System.getenv(source);
         Optional<String> seed =
                 Optional.ofNullable(key).flatMap(text -> seed(text.strip(), pubkey));

@@ -1,5 +1,7 @@
 package io.patchbay.cluster.config;
 
+import io.patchbay.api.internal.NodePaths;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -55,7 +57,10 @@ public record SeedList(List<String> entries, int defaultPort, Path base) {
         for (String entry : entries) {
             if (entry.startsWith(FILE_PREFIX)) {
                 List<String> lines =
-                        readEntries(base.resolve(entry.substring(FILE_PREFIX.length())), onError);
+                        readEntries(
+                                NodePaths.resolve(
+                                        base, Path.of(entry.substring(FILE_PREFIX.length()))),
+                                onError);
                 if (lines.isEmpty()) {
                     addresses.put(entry, List.of());
                 }

@@ -53,4 +53,10 @@ public @interface Setting {
 
     /** Whether a change takes effect only after a restart. */
     boolean restart() default false;
+
+    /**
+     * Whether the node writes to this path. Nodes that share {@code etc/} then each resolve it
+     * against their own directory, while they share the files that they only read.
+     */
+    boolean writable() default false;
 }

@@ -1,5 +1,6 @@
 package io.patchbay.api.config;
 
+import io.patchbay.api.internal.NodePaths;
 import io.patchbay.api.internal.Units;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -217,7 +218,13 @@ public final class SettingKey {
             var flags = Map.of("true", true, "on", true, "false", false, "off", false);
             return new Format("true or false", text -> Optional.ofNullable(flags.get(text)));
         } else if (type == Path.class) {
-            return new Format("a path", text -> Optional.of(base.resolve(text)));
+            return new Format(
+                    "a path",
+                    text ->
+                            Optional.of(
+                                    setting.writable()
+                                            ? base.resolve(text)
+                                            : NodePaths.resolve(base, Path.of(text))));
         } else if (type == URI.class) {
             return new Format("a URL", text -> Optional.of(URI.create(text)));
         } else if (type == Uri.class) {

@@ -251,4 +251,27 @@ class SettingsBinderTest {
         }
         return SettingsBinder.bind(Thing.class, properties, BASE);
     }
+
+    record Paths(
+            @Setting(key = "inputs") List<Path> inputs,
+            @Setting(key = "output", writable = true) Path output) {}
+
+    @Test
+    void namedNodeSharesOnlyWhatItReadsWhileItSharesTheConfiguration(@TempDir Path base)
+            throws Exception {
+        Path node = Files.createDirectories(base.resolve("nodes/n2"));
+        Files.createSymbolicLink(node.resolve("etc"), Files.createDirectory(base.resolve("etc")));
+        var properties = Map.of("inputs", "web, data/key", "output", "store");
+
+        assertThat(SettingsBinder.bind(Paths.class, PID, properties, node))
+                .isEqualTo(
+                        new Paths(
+                                List.of(base.resolve("web"), node.resolve("data/key")),
+                                node.resolve("store")));
+
+        Files.delete(node.resolve("etc"));
+        Files.createDirectory(node.resolve("etc"));
+        assertThat(SettingsBinder.bind(Paths.class, PID, properties, node).inputs())
+                .contains(node.resolve("web"));
+    }
 }

@@ -2,6 +2,7 @@ package io.patchbay.net.outbound;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.patchbay.api.internal.NodePaths;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
@@ -81,18 +82,20 @@ final class ClientTls {
     /** Reads the files. Blocks. */
     static ClientTls load(ConnectionSettings settings, Path base) throws InvalidFileException {
         List<X509Certificate> authorities =
-                certificates(ConnectionSettings.CA_FILE, settings.caFile().map(base::resolve));
+                certificates(
+                        ConnectionSettings.CA_FILE,
+                        settings.caFile().map(file -> NodePaths.resolve(base, file)));
         List<X509Certificate> chain =
                 certificates(
                         ConnectionSettings.CERTIFICATE_FILE,
-                        settings.certificateFile().map(base::resolve));
+                        settings.certificateFile().map(file -> NodePaths.resolve(base, file)));
         if (settings.keyFile().isEmpty()) {
             return new ClientTls(authorities, chain, null);
         }
         PrivateKey key =
                 read(
                         ConnectionSettings.KEY_FILE,
-                        base.resolve(settings.keyFile().get()),
+                        NodePaths.resolve(base, settings.keyFile().get()),
                         file -> Pem.readPrivateKey(file, chain.getFirst()));
         return new ClientTls(authorities, chain, key);
     }

@@ -1,6 +1,7 @@
 package io.patchbay.net.outbound;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.internal.NodePaths;
 import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
@@ -64,7 +65,7 @@ final class LiveCredentials {
                 new FileWatch(
                         Stream.of(settings.caFile(), settings.certificateFile(), settings.keyFile())
                                 .flatMap(Optional::stream)
-                                .map(base::resolve)
+                                .map(file -> NodePaths.resolve(base, file))
                                 .toList());
         reloader.execute(this::reload);
     }

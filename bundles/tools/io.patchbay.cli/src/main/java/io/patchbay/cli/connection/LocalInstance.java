@@ -3,6 +3,7 @@ package io.patchbay.cli.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.internal.NodePaths;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Environment;
 import io.patchbay.cli.command.ExitCode;
@@ -172,7 +173,7 @@ public record LocalInstance(Path base) {
                 new InstanceConfiguration(environment.home(), base, environment.variables())
                         .expand(files)
                         .replace("${patchbay.base}", base.toString());
-        return Optional.of(base.resolve(expanded.split(",", 2)[0].strip()))
+        return Optional.of(NodePaths.resolve(base, Path.of(expanded.split(",", 2)[0].strip())))
                 .filter(Files::isRegularFile);
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.internal.NodePaths;
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
@@ -219,7 +220,11 @@ public final class Doctor {
         return Stream.of(component.get(key).split(","))
                 .map(String::strip)
                 .filter(path -> !path.isEmpty())
-                .map(instance.base()::resolve)
+                .map(
+                        path ->
+                                key.endsWith(".dir")
+                                        ? instance.base().resolve(path)
+                                        : NodePaths.resolve(instance.base(), Path.of(path)))
                 .toList();
     }
 
