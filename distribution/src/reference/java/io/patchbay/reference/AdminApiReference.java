@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /**
@@ -97,27 +98,41 @@ final class AdminApiReference {
         }
         schema.path("allOf").forEach(part -> text.append(schema(part)));
         if (schema.has("properties")) {
-            text.append(tableHeader("Field", "Type", "Notes"));
-            for (var field : schema.get("properties").properties()) {
-                boolean isRequired =
-                        schema.path("required")
-                                .valueStream()
-                                .anyMatch(name -> name.asText().equals(field.getKey()));
-                text.append(
-                        row(
-                                code(field.getKey()),
-                                type(field.getValue()),
-                                notes(field.getValue(), isRequired)));
-            }
-            text.append('\n');
+            boolean hasNotes =
+                    schema.get("properties").valueStream().anyMatch(it -> !notes(it).isEmpty());
+            text.append(hasNotes ? fieldTable(schema) : fieldList(schema)).append('\n');
         }
         return text.toString();
     }
 
-    private static String notes(JsonNode field, boolean isRequired) {
+    private static String fieldTable(JsonNode schema) {
+        var table = new StringBuilder(tableHeader("Field", "Type", "Notes"));
+        for (var field : schema.get("properties").properties()) {
+            String required = isRequired(schema, field.getKey()) ? "Required. " : "";
+            String notes = (required + notes(field.getValue())).strip();
+            table.append(row(code(field.getKey()), type(field.getValue()), notes));
+        }
+        return table.toString();
+    }
+
+    /** Lists the fields of an object whose table would have no notes except "Required". */
+    private static String fieldList(JsonNode schema) {
+        var required = new StringJoiner(", ", "- Required: ", "\n").setEmptyValue("");
+        var optional = new StringJoiner(", ", "- Optional: ", "\n").setEmptyValue("");
+        for (var field : schema.get("properties").properties()) {
+            StringJoiner list = isRequired(schema, field.getKey()) ? required : optional;
+            list.add(code(field.getKey()) + " (" + type(field.getValue()) + ")");
+        }
+        return required.toString() + optional;
+    }
+
+    private static boolean isRequired(JsonNode schema, String field) {
+        return schema.path("required").valueStream().anyMatch(name -> name.asText().equals(field));
+    }
+
+    private static String notes(JsonNode field) {
         String notes =
-                (isRequired ? "Required. " : "")
-                        + (field.path("readOnly").asBoolean() ? "Read-only. " : "")
+                (field.path("readOnly").asBoolean() ? "Read-only. " : "")
                         + (field.path("writeOnly").asBoolean() ? "Write-only. " : "");
         return (notes + field.path("description").asText()).strip();
     }

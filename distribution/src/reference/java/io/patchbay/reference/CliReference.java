@@ -13,13 +13,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates the command reference from the picocli model that also prints {@code --help}. */
 final class CliReference {
     private static final String OPTIONS = tableHeader("Option", "Description");
+
+    /** The number of commands from which an option that they share is described only once. */
+    private static final int COMMON_OPTION_USES = 5;
 
     private CliReference() {}
 
@@ -60,11 +65,40 @@ final class CliReference {
                 .distinct()
                 .forEach(
                         row -> entries.add(new ReferenceEntry("connection options", OPTIONS, row)));
+        List<String> common = commonOptionRows(root);
+        common.forEach(row -> entries.add(new ReferenceEntry("common options", OPTIONS, row)));
         descendants(root)
-                .forEach(
-                        command ->
-                                entries.add(new ReferenceEntry("commands", "", section(command))));
+                .map(command -> section(command, common))
+                .forEach(section -> entries.add(new ReferenceEntry("commands", "", section)));
         return entries;
+    }
+
+    /** Returns one row per name, so an option with several meanings gets its most frequent one. */
+    private static List<String> commonOptionRows(CommandLine root) {
+        var usesByName = new LinkedHashMap<String, Map<String, Integer>>();
+        for (CommandSpec command : descendants(root).toList()) {
+            for (ArgSpec argument : ownArguments(command)) {
+                if (argument instanceof OptionSpec option) {
+                    usesByName
+                            .computeIfAbsent(option.longestName(), name -> new LinkedHashMap<>())
+                            .merge(optionRow(option), 1, Integer::sum);
+                }
+            }
+        }
+        return usesByName.values().stream()
+                .flatMap(
+                        uses -> uses.entrySet().stream().max(Map.Entry.comparingByValue()).stream())
+                .filter(uses -> uses.getValue() >= COMMON_OPTION_USES)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the arguments of a command, except the connection options and {@code --help}. */
+    private static List<ArgSpec> ownArguments(CommandSpec command) {
+        return command.args().stream()
+                .filter(argument -> argument.group() == null)
+                .filter(argument -> !(argument instanceof OptionSpec option && option.usageHelp()))
+                .toList();
     }
 
     private static Stream<CommandSpec> descendants(CommandLine parent) {
@@ -75,7 +109,7 @@ final class CliReference {
                                         Stream.of(child.getCommandSpec()), descendants(child)));
     }
 
-    private static String section(CommandSpec command) {
+    private static String section(CommandSpec command, List<String> commonRows) {
         String name = command.qualifiedName();
         var blocks = new ArrayList<String>();
         blocks.add("#".repeat(Math.min(name.split(" ").length + 1, 4)) + " " + name + "\n");
@@ -85,16 +119,17 @@ final class CliReference {
                     command.positionalParameters().stream()
                             .map(parameter -> " " + syntax(parameter))
                             .collect(Collectors.joining());
-            blocks.add("Usage: " + code(name + " [OPTIONS]" + parameters) + "\n");
-            String rows =
-                    command.args().stream()
-                            .filter(argument -> argument.group() == null)
-                            .filter(
-                                    argument ->
-                                            !(argument instanceof OptionSpec option
-                                                    && option.usageHelp()))
-                            .map(CliReference::optionRow)
-                            .collect(Collectors.joining());
+            var usage = new StringBuilder(name);
+            var rows = new StringBuilder();
+            for (ArgSpec argument : ownArguments(command)) {
+                String row = optionRow(argument);
+                if (argument instanceof OptionSpec option && commonRows.contains(row)) {
+                    usage.append(" [").append(syntax(option).replaceFirst("^-., ", "")).append(']');
+                } else {
+                    rows.append(row);
+                }
+            }
+            blocks.add("Usage: " + code(usage + " [OPTIONS]" + parameters) + "\n");
             if (!rows.isEmpty()) {
                 blocks.add(tableHeader("Argument", "Description") + rows);
             }
