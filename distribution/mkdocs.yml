@@ -85,6 +85,7 @@ nav:
           - Migrating from Crossbar.io: guides/migrating-from-crossbar.md
   - Concepts:
       - Introduction to WAMP: concepts/wamp.md
+      - Glossary: concepts/glossary.md
       - Guarantees: concepts/guarantees.md
       - Security: concepts/security.md
       - Memory budgets: concepts/memory.md
