@@ -50,7 +50,12 @@ public final class DynamicAuthorizer {
             Math.clamp(MemoryPolicy.AUTHORIZER_CACHE.bytes() / 1536, 2000, 100_000);
 
     private static final Set<Action> ACTIONS =
-            EnumSet.of(Action.CALL, Action.PUBLISH, Action.REGISTER, Action.SUBSCRIBE);
+            EnumSet.of(
+                    Action.CALL,
+                    Action.PUBLISH,
+                    Action.REGISTER,
+                    Action.SUBSCRIBE,
+                    Action.PRESENCE);
 
     private final AuthProcedureClient procedureClient;
     private final LongSupplier nanoTime;

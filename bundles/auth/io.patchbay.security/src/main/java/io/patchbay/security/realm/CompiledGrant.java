@@ -1,8 +1,8 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.security.record.AuthidPattern;
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.NamePattern;
 import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param actions a bit mask indexed by {@link io.patchbay.api.permission.Action#ordinal}
  * @param customPermissions the permissions that do not correspond to an action
  * @param source the stored grant, or {@code null} for an implicit one
- * @param perUser the pattern if it has a placeholder (see {@link RequestedUri}), otherwise {@code
+ * @param named the pattern if it has a placeholder (see {@link RequestedUri}), otherwise {@code
  *     null}
  */
 record CompiledGrant(
@@ -29,7 +29,7 @@ record CompiledGrant(
         Uri uri,
         MatchPolicy match,
         @Nullable GrantRecord source,
-        @Nullable AuthidPattern perUser) {
+        @Nullable NamePattern named) {
     private static final int CALL = 1 << Action.CALL.ordinal();
 
     /** Grants that allow every session to ping the router unless that is explicitly denied. */
@@ -50,7 +50,7 @@ record CompiledGrant(
                 record.uri(),
                 record.match(),
                 record,
-                AuthidPattern.of(record.uri(), record.match()).orElse(null));
+                NamePattern.of(record.uri(), record.match()).orElse(null));
     }
 
     /** Returns whether this grant allows all, or denies any, of the URIs that a request matches. */

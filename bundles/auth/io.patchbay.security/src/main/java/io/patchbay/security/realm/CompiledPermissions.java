@@ -1,6 +1,7 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.security.record.NamePattern;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -34,6 +35,9 @@ final class CompiledPermissions {
     private final int globalActions;
     private final boolean hasPerUserGrants;
 
+    /** Is {@link OwnGroups#NONE} unless a grant needs the groups. */
+    private final OwnGroups groups;
+
     /** The URI component that replaces {@code {authid}}. If empty, such grants match nothing. */
     private final String user;
 
@@ -52,6 +56,7 @@ final class CompiledPermissions {
         this(
                 new RoleIndexes(GrantTable.EMPTY, GrantTable.EMPTY, new GrantIndex(grants)),
                 new RoleIndexes(GrantTable.EMPTY, GrantTable.EMPTY),
+                OwnGroups.NONE,
                 newCache(grants.size()));
     }
 
@@ -60,7 +65,11 @@ final class CompiledPermissions {
      * @param inactive the grants of the other roles, of which only denials apply
      * @param cache a result of {@link #newCache}
      */
-    CompiledPermissions(RoleIndexes active, RoleIndexes inactive, @Nullable CacheEntry[] cache) {
+    CompiledPermissions(
+            RoleIndexes active,
+            RoleIndexes inactive,
+            OwnGroups groups,
+            @Nullable CacheEntry[] cache) {
         this.shared = this;
         this.active = active;
         this.inactive = inactive;
@@ -68,6 +77,11 @@ final class CompiledPermissions {
         this.hasPerUserGrants =
                 Stream.concat(active.stream(), inactive.stream())
                         .anyMatch(GrantIndex::hasPerUserGrants);
+        this.groups =
+                Stream.concat(active.stream(), inactive.stream())
+                                .anyMatch(GrantIndex::hasPerGroupGrants)
+                        ? groups
+                        : OwnGroups.NONE;
         this.user = "";
         this.cache = cache;
         this.id = IDS.incrementAndGet();
@@ -79,6 +93,7 @@ final class CompiledPermissions {
         this.inactive = shared.inactive;
         this.globalActions = shared.globalActions;
         this.hasPerUserGrants = shared.hasPerUserGrants;
+        this.groups = shared.groups;
         this.cache = shared.cache;
         this.id = shared.id;
         this.user = user;
@@ -118,7 +133,12 @@ final class CompiledPermissions {
     }
 
     private boolean appliesToUser(CompiledGrant grant) {
-        return grant.perUser() == null || !user.isEmpty();
+        NamePattern named = grant.named();
+        return named == null || (named.isPerGroup() ? !groups.isEmpty() : !user.isEmpty());
+    }
+
+    RequestedUri request(Uri uri, MatchPolicy match) {
+        return new RequestedUri(uri, match, user, groups);
     }
 
     /** Returns the URI component that replaces {@code {authid}}, or an empty string. */
@@ -148,8 +168,10 @@ final class CompiledPermissions {
     }
 
     private boolean allowsPattern(int bit, Uri pattern, MatchPolicy match) {
-        var request = new RequestedUri(pattern, match, user);
-        int effects = active.combine(index -> index.effects(pattern, match));
+        RequestedUri request = request(pattern, match);
+        int effects =
+                active.combine(
+                        index -> index.effects(pattern, match) | index.perGroupEffects(request));
         if (!user.isEmpty()) {
             effects |= active.combine(index -> index.perUserEffects(request));
         }
@@ -164,15 +186,15 @@ final class CompiledPermissions {
     private int allowedActions(Uri uri) {
         int effects = sharedEffects(uri);
         if (!user.isEmpty() && uri.toString().contains(user)) {
-            var request = new RequestedUri(uri, MatchPolicy.EXACT, user);
+            RequestedUri request = request(uri, MatchPolicy.EXACT);
             effects |= combine(index -> index.perUserEffects(request));
         }
         return GrantIndex.allowedActions(effects);
     }
 
     /**
-     * Returns the effects on a URI that are the same for all users. Clients choose the URIs, so the
-     * cache limits both their number and length.
+     * Returns the effects on a URI that are the same for all users of the role set. Clients choose
+     * the URIs, so the cache limits both their number and length.
      */
     private int sharedEffects(Uri uri) {
         // Routing needs the string hash anyway, and a collision only causes a cache miss.
@@ -187,6 +209,10 @@ final class CompiledPermissions {
             return earlier.effects;
         }
         int effects = combine(index -> index.effects(uri, MatchPolicy.EXACT));
+        if (!groups.isEmpty()) {
+            RequestedUri request = request(uri, MatchPolicy.EXACT);
+            effects |= combine(index -> index.perGroupEffects(request));
+        }
         if (uri.toString().length() <= MAX_CACHED_URI_LENGTH) {
             cache[slot ^ 1] = recent;
             cache[slot] = new CacheEntry(id, uri, effects);

@@ -272,7 +272,8 @@ public final class EffectiveRealmPolicy {
         GroupMembershipGraph.expand(roles.memberGroups(), this::groupForDenials).stream()
                 .filter(name -> !activeGroups.contains(name))
                 .forEach(name -> collect(RoleNameFormat.group(name), inactive));
-        return new CompiledPermissions(active, inactive, uris);
+        return new CompiledPermissions(
+                active, inactive, new OwnGroups(roles, this::expandGroups), uris);
     }
 
     private void collect(String role, RoleIndexes target) {
@@ -282,7 +283,7 @@ public final class EffectiveRealmPolicy {
     /** Returns how the grants decide a request of an identity with the given permissions. */
     GrantEvaluation evaluate(
             CompiledPermissions granted, String permission, Uri uri, MatchPolicy match) {
-        var request = new RequestedUri(uri, match, granted.user());
+        RequestedUri request = granted.request(uri, match);
         GrantEvaluation evaluation =
                 GrantEvaluation.of(
                         isSecured(), granted.decidingGrants(permission, request), granted.user());

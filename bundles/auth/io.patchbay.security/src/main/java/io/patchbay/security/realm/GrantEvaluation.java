@@ -1,7 +1,7 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.security.record.AuthidPattern;
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.NamePattern;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -77,8 +77,8 @@ public record GrantEvaluation(
 
     private String describe(GrantRecord grant) {
         String expansion =
-                AuthidPattern.of(grant.uri(), grant.match())
-                        .filter(pattern -> !user.isEmpty())
+                NamePattern.of(grant.uri(), grant.match())
+                        .filter(pattern -> !pattern.isPerGroup() && !user.isEmpty())
                         .map(pattern -> ", here '" + pattern.expand(user) + "'")
                         .orElse("");
         return "the grant to %s on '%s' (%s%s)"

@@ -1,5 +1,6 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.security.record.NamePattern;
 import io.patchbay.spi.realm.UriPatterns;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -30,8 +31,11 @@ final class GrantIndex {
     private final List<CompiledGrant> grants;
     private final List<CompiledGrant> denyingGrants;
 
-    /** The grants with {@code {authid}}, by the position of that component. */
-    private final Map<Integer, GrantIndex> perUser = new TreeMap<>();
+    /** The grants with {@code {authid}}, in sets for which a request is rewritten alike. */
+    private final List<GrantIndex> perUser = new ArrayList<>(0);
+
+    /** Like {@link #perUser}, for {@code {group}}. */
+    private final List<GrantIndex> perGroup = new ArrayList<>(0);
 
     private final int globalEffects;
     private final Map<Uri, Integer> exact = new HashMap<>();
@@ -39,6 +43,8 @@ final class GrantIndex {
     private final int[] prefixEffects;
     private final int[] parentPrefixes;
     private final @Nullable Node wildcards;
+
+    private record Shape(boolean isPerGroup, int position, boolean denies) {}
 
     GrantIndex(List<CompiledGrant> grants) {
         this(grants, false);
@@ -48,17 +54,17 @@ final class GrantIndex {
      * @param isLiteral whether to index the placeholder like any other component
      */
     private GrantIndex(List<CompiledGrant> grants, boolean isLiteral) {
-        var byPosition = new HashMap<Integer, List<CompiledGrant>>();
+        var byShape = new HashMap<Shape, List<CompiledGrant>>();
         var byPrefix = new TreeMap<String, Integer>();
         Node root = null;
         int denials = 0;
         for (CompiledGrant grant : grants) {
             int effect = effectOf(grant);
             denials |= denials(effect);
-            if (!isLiteral && grant.perUser() != null) {
-                byPosition
-                        .computeIfAbsent(grant.perUser().position(), key -> new ArrayList<>())
-                        .add(grant);
+            NamePattern named = grant.named();
+            if (!isLiteral && named != null) {
+                var shape = new Shape(named.isPerGroup(), named.position(), grant.denies());
+                byShape.computeIfAbsent(shape, key -> new ArrayList<>()).add(grant);
                 continue;
             }
             switch (grant.match()) {
@@ -70,7 +76,9 @@ final class GrantIndex {
                 }
             }
         }
-        byPosition.forEach((position, group) -> perUser.put(position, new GrantIndex(group, true)));
+        byShape.forEach(
+                (shape, set) ->
+                        (shape.isPerGroup ? perGroup : perUser).add(new GrantIndex(set, true)));
         this.grants = grants;
         denyingGrants =
                 denials == 0 ? List.of() : grants.stream().filter(CompiledGrant::denies).toList();
@@ -121,16 +129,28 @@ final class GrantIndex {
         return effects & ~(effects >>> DENY_SHIFT) & ALLOW_MASK;
     }
 
+    boolean hasPerGroupGrants() {
+        return !perGroup.isEmpty();
+    }
+
     boolean hasPerUserGrants() {
         return !perUser.isEmpty();
     }
 
     /** Returns the combined effects of the per-user grants that cover a request of one user. */
     int perUserEffects(RequestedUri request) {
+        return effectsOf(perUser, request);
+    }
+
+    /** Like {@link #perUserEffects}, for the grants with {@code {group}}. */
+    int perGroupEffects(RequestedUri request) {
+        return effectsOf(perGroup, request);
+    }
+
+    private static int effectsOf(List<GrantIndex> sets, RequestedUri request) {
         int effects = 0;
-        for (Map.Entry<Integer, GrantIndex> entry : perUser.entrySet()) {
-            Uri uri = request.forPosition(entry.getKey());
-            effects |= entry.getValue().effects(uri, request.match());
+        for (GrantIndex set : sets) {
+            effects |= set.effects(request.forGrant(set.grants.getFirst()), request.match());
         }
         return effects;
     }

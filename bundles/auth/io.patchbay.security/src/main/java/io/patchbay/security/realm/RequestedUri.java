@@ -1,36 +1,41 @@
 package io.patchbay.security.realm;
 
-import static io.patchbay.security.record.AuthidPattern.PLACEHOLDER;
-
-import io.patchbay.security.record.AuthidPattern;
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.NamePattern;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
- * The URI or pattern of one user's request. To match grants with {@code {authid}}, it puts the
- * placeholder into the request, instead of the name into each grant. Not thread-safe.
+ * The URI or pattern of one user's request. To match grants with a placeholder, it puts the
+ * placeholder into the request, instead of the names into each grant. Not thread-safe.
  */
 final class RequestedUri {
     /** Stands for any other component, including a literal placeholder. */
     private static final String OTHER_NAME = "_";
 
+    /** Stands for a component that matches a name among others. */
+    private static final String ANY_NAME = "";
+
     private final Uri uri;
     private final MatchPolicy match;
     private final String user;
-    private @Nullable Uri[] byPosition = new Uri[0];
+    private final OwnGroups groups;
+    private final Map<Integer, Component> components = new HashMap<>(4);
 
     /**
      * @param user the user's name as a URI component, or an empty string
      */
-    RequestedUri(Uri uri, MatchPolicy match, String user) {
+    RequestedUri(Uri uri, MatchPolicy match, String user, OwnGroups groups) {
         this.uri = uri;
         this.match = match;
         this.user = user;
+        this.groups = groups;
     }
 
     MatchPolicy match() {
@@ -39,52 +44,90 @@ final class RequestedUri {
 
     /** Returns the URI to compare with the stored pattern of a grant. */
     Uri forGrant(CompiledGrant grant) {
-        AuthidPattern pattern = grant.perUser();
-        return pattern == null ? uri : forPosition(pattern.position());
+        NamePattern pattern = grant.named();
+        Component component = pattern == null ? null : componentAt(pattern.position());
+        return pattern == null || component == null
+                ? uri
+                : component.replaceWith(
+                        pattern.isPerGroup() ? component.forGroup(grant) : component.forUser());
     }
 
-    /** Returns the URI to compare with patterns that have the placeholder in this component. */
-    Uri forPosition(int position) {
-        if (position >= byPosition.length) {
-            byPosition = Arrays.copyOf(byPosition, position + 1);
-        }
-        Uri rewritten = byPosition[position];
-        if (rewritten == null) {
-            rewritten = rewrite(position);
-            byPosition[position] = rewritten;
-        }
-        return rewritten;
+    private @Nullable Component componentAt(int position) {
+        return components.computeIfAbsent(position, this::findComponent);
     }
 
-    private Uri rewrite(int position) {
-        String text = uri.toString();
+    private @Nullable Component findComponent(int position) {
         int start = 0;
         for (int i = 0; i < position; i++) {
-            start = text.indexOf('.', start) + 1;
+            start = uri.toString().indexOf('.', start) + 1;
             if (start == 0) {
-                return uri;
+                return null;
             }
         }
-        int dot = text.indexOf('.', start);
-        int end = dot < 0 ? text.length() : dot;
-        String component = text.substring(start, end);
-        boolean isIncomplete = match == MatchPolicy.PREFIX && dot < 0;
-        String replacement;
-        if (component.isEmpty() || (isIncomplete && user.startsWith(component))) {
-            replacement = ""; // matches the name among others
-        } else {
-            replacement = component.equals(user) ? PLACEHOLDER : OTHER_NAME;
-        }
-        return Uri.of(text.substring(0, start) + replacement + text.substring(end));
+        return new Component(start);
     }
 
     /** Returns the number of leading characters of the request that a grant's pattern shares. */
     int commonPrefixLength(CompiledGrant grant) {
-        int length = GrantRecord.commonPrefixLength(grant.uri(), forGrant(grant));
+        Uri rewritten = forGrant(grant);
+        int length = GrantRecord.commonPrefixLength(grant.uri(), rewritten);
         boolean includesName =
-                grant.perUser() != null && length > grant.uri().toString().indexOf(PLACEHOLDER);
+                grant.named() != null && length > grant.uri().toString().indexOf('{');
         return includesName && length < Integer.MAX_VALUE
-                ? length - PLACEHOLDER.length() + user.length()
+                ? length - rewritten.toString().length() + uri.toString().length()
                 : length;
+    }
+
+    /** A component of the request. It keeps its results, because any number of grants can ask. */
+    private final class Component {
+        private final int start;
+        private final String text;
+
+        /** Whether the component also matches other names than its text. */
+        private final boolean isIncomplete;
+
+        private final Map<String, Uri> rewritten = new HashMap<>(4);
+        private @Nullable Predicate<CompiledGrant> isOwnGroup;
+
+        Component(int start) {
+            int dot = uri.toString().indexOf('.', start);
+            this.start = start;
+            this.text = uri.toString().substring(start, dot < 0 ? uri.toString().length() : dot);
+            this.isIncomplete = text.isEmpty() || (match == MatchPolicy.PREFIX && dot < 0);
+        }
+
+        private boolean matches(String name) {
+            return isIncomplete ? name.startsWith(text) : name.equals(text);
+        }
+
+        private String replacement(boolean matchesName, String placeholder) {
+            if (!matchesName) {
+                return OTHER_NAME;
+            }
+            return isIncomplete ? ANY_NAME : placeholder;
+        }
+
+        String forUser() {
+            return replacement(matches(user), NamePattern.AUTHID);
+        }
+
+        String forGroup(CompiledGrant grant) {
+            if (isOwnGroup == null) {
+                String group = groups.find(this::matches);
+                isOwnGroup = group == null ? any -> false : groups.grantsFor(group);
+            }
+            return replacement(isOwnGroup.test(grant), NamePattern.GROUP);
+        }
+
+        Uri replaceWith(String replacement) {
+            String all = uri.toString();
+            return rewritten.computeIfAbsent(
+                    replacement,
+                    it ->
+                            Uri.of(
+                                    all.substring(0, start)
+                                            + it
+                                            + all.substring(start + text.length())));
+        }
     }
 }

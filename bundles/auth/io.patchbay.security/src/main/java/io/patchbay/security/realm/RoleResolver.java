@@ -9,6 +9,7 @@ import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordLimits;
 import io.patchbay.spi.realm.JoinDecision;
+import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -85,12 +86,21 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
         return new JoinDecision.Admitted(
                 new Identity(
                         account.username(),
-                        activeRoles.size() == 1 ? activeRoles.get(0) : DEFAULT_ROLE,
+                        authroleOf(activeRoles),
                         authenticated.authmethod(),
                         Identity.REALM_USER,
                         extra(merge(metas), activeRoles),
                         isRestricted ? activeRoles : List.of(),
                         verified));
+    }
+
+    /** The OAuth 2 groups say how a user may log in, which must not change what callees see. */
+    private static String authroleOf(List<String> roles) {
+        List<String> candidates = new ArrayList<>(roles);
+        if (roles.size() > 1) {
+            candidates.removeAll(List.of(TokenAccount.OWNERS_GROUP, TokenAccount.CLIENTS_GROUP));
+        }
+        return candidates.size() == 1 ? candidates.getFirst() : DEFAULT_ROLE;
     }
 
     /**

@@ -108,8 +108,8 @@ public record GrantRecord(
      */
     public static GrantRecord readStored(ConfigReader grant) {
         GrantRecord stored = read(grant, ConfigReader::asString).get(0);
-        if (stored.uri.toString().contains(AuthidPattern.PLACEHOLDER)) {
-            Optional<String> expected = AuthidPattern.findMistake(stored.uri, stored.match);
+        if (NamePattern.hasPlaceholder(stored.uri)) {
+            Optional<String> expected = NamePattern.findMistake(stored.uri, stored.match);
             if (expected.isPresent()) {
                 throw grant.invalid("uri", expected.get());
             }
@@ -187,7 +187,7 @@ public record GrantRecord(
         Uri uri = uri(reader);
         MatchPolicy match = match(resource.get("match"), uri);
         Optional<String> expected =
-                UriPatterns.findMistake(uri, match).or(() -> AuthidPattern.findMistake(uri, match));
+                UriPatterns.findMistake(uri, match).or(() -> NamePattern.findMistake(uri, match));
         if (expected.isPresent()) {
             throw reader.invalid(expected.get());
         }

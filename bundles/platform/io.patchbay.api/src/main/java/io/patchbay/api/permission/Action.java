@@ -29,7 +29,9 @@ public enum Action {
      * The relay of another router receives events that are addressed to other clients, and copies
      * retained events. No client has it while security is disabled.
      */
-    RELAY("patchbay.relay");
+    RELAY("patchbay.relay"),
+    /** A session enters the member list of a topic. One that may publish there does not need it. */
+    PRESENCE("patchbay.presence");
 
     private final String permission;
 

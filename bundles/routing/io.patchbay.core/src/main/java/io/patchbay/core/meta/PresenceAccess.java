@@ -5,6 +5,7 @@ import static io.patchbay.core.meta.MetaCallException.invalidArgument;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmMetaApi;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.OutboundQueue;
 import io.patchbay.core.session.RouterSession;
@@ -154,23 +155,24 @@ final class PresenceAccess {
         }
         if (call.passes(it -> it.validateOrReject(topic) && it.checkUnreservedOrReject(topic))) {
             stateOf(call.caller()).authorizing.put(topic, call);
+            Action action = RealmMetaApi.actionToEnter(call.caller().permissions(), topic);
             call.whenAuthorizationReady(
-                    Action.PUBLISH,
+                    action,
                     topic,
                     MatchPolicy.EXACT,
                     Dict.EMPTY,
-                    () -> enter(call, topic, data));
+                    () -> enter(call, action, topic, data));
         }
     }
 
-    private void enter(MetaCall call, Uri topic, Dict data) {
+    private void enter(MetaCall call, Action action, Uri topic, Dict data) {
         RouterSession session = call.caller();
         SessionState state = stateOf(session);
         if (!state.authorizing.remove(topic, call)) {
             throw new MetaCallException(
                     WampError.CANCELED, "a later call has entered or left the topic");
         }
-        if (!call.passes(it -> it.authorizeOrReject(Action.PUBLISH, topic))) {
+        if (!call.passes(it -> it.authorizeOrReject(action, topic))) {
             return;
         }
         if (!realm.policy().mayDisclosePublishers()) {

@@ -1,8 +1,11 @@
 package io.patchbay.core.realm;
 
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
@@ -27,6 +30,14 @@ public interface RealmMetaApi extends BuiltInProcedures {
 
     /** Called after the presence service has been bound or unbound. */
     void onPresenceServiceChanged();
+
+    /** Returns the action to authorize for presence in a topic. Publishing includes presence. */
+    static Action actionToEnter(SessionPermissions permissions, Uri topic) {
+        return !permissions.isGranted(Action.PRESENCE, topic, MatchPolicy.EXACT)
+                        && permissions.isGranted(Action.PUBLISH, topic, MatchPolicy.EXACT)
+                ? Action.PUBLISH
+                : Action.PRESENCE;
+    }
 
     /** Returns a weakly consistent iterator over the topics in which a session is present. */
     Iterator<Uri> enteredTopics(RouterSession session);

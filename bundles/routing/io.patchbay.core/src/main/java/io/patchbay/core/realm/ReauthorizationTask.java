@@ -184,11 +184,12 @@ final class ReauthorizationTask {
     }
 
     private boolean mayBePresent(Uri topic, SessionPermissions permissions) {
+        Action action = RealmMetaApi.actionToEnter(permissions, topic);
         if (added != null) {
-            return !denies(added, Action.PUBLISH, topic, MatchPolicy.EXACT);
+            return !denies(added, action, topic, MatchPolicy.EXACT);
         }
         return session.policy().mayDisclosePublishers()
-                && permissions.isGranted(Action.PUBLISH, topic, MatchPolicy.EXACT);
+                && permissions.isGranted(action, topic, MatchPolicy.EXACT);
     }
 
     /** A failure is not a denial, because clients do not restore what was revoked. */

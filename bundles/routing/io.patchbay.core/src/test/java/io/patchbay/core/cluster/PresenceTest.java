@@ -12,6 +12,7 @@ import io.patchbay.support.memory.MemoryBudget;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -324,6 +325,30 @@ class PresenceTest {
 
         assertThat(reader.members).isEmpty();
         assertThat(error(ann, ENTER, ROOM)).isEqualTo(WampError.NOT_AUTHORIZED);
+    }
+
+    @Test
+    void letsAViewerEnterUntilItLosesThatPermission() {
+        String viewers = RouterKit.OPEN_REALM.replace("wamp.publish\"", "patchbay.presence\"");
+        onAllNodes(node -> node.realms(viewers));
+        TestClient ann = enter(0, "ann", "Ann");
+        var reader = new Reader(1);
+        assertThat(reader.members).containsOnlyKeys("ann");
+        assertThat(
+                        nodes.get(0)
+                                .realm()
+                                .session(ann.session())
+                                .permissions()
+                                .isAllowed(Action.PUBLISH, Uri.of(ROOM), MatchPolicy.EXACT))
+                .isFalse();
+
+        revoke("wamp.publish");
+        pass(500);
+
+        assertThat(reader.members).isEmpty();
+        ann.call(ENTER, ROOM);
+        assertThat(ann.next(Message.Error.class).payload().args().toString())
+                .contains("patchbay.presence");
     }
 
     @Test
