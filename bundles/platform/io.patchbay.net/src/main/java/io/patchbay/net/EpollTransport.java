@@ -1,7 +1,9 @@
 package io.patchbay.net;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.AbstractEpollStreamChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
@@ -11,6 +13,7 @@ import io.netty.channel.unix.DomainSocketAddress;
 
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.Optional;
@@ -52,9 +55,9 @@ final class EpollTransport {
 
     /** Reads the socket directly, because Netty cannot poll it again once it has seen the close. */
     private static Optional<RemainingInput> remainingInput(Channel channel) {
-        if (!(channel instanceof EpollSocketChannel socket)
+        if (!(channel instanceof AbstractEpollStreamChannel socket)
                 || !socket.isActive()
-                || socket.tcpInfo().state() == TCP_ESTABLISHED) {
+                || !isClosedByPeer(socket)) {
             return Optional.empty();
         }
         return Optional.of(
@@ -67,6 +70,19 @@ final class EpollTransport {
                                             buffer.capacity());
                     buffer.writerIndex(Math.max(0, length));
                 });
+    }
+
+    private static boolean isClosedByPeer(AbstractEpollStreamChannel socket) {
+        if (socket instanceof EpollSocketChannel tcp) {
+            return tcp.tcpInfo().state() != TCP_ESTABLISHED;
+        }
+        // A Unix domain socket has no state to query, but even an empty write fails with EPIPE.
+        try {
+            socket.fd().write(Unpooled.EMPTY_BUFFER.nioBuffer(), 0, 0);
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     private static SocketAddress toJdkAddress(SocketAddress address) {

@@ -573,6 +573,7 @@ public abstract class NettyConnection implements SharingConnection {
     /** Stops the output, because the peer would answer it with a reset. */
     private void onPeerClosed(RemainingInput input) {
         remainingInput = input;
+        RemainingInput.stopPolling(channel);
         flushLater(); // lifts the pauses that wait for the output to drain
         FrameHandler frames = channel.pipeline().get(FrameHandler.class);
         if (frames != null) {

@@ -18,14 +18,19 @@ import io.patchbay.wamp.Uri;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests back-pressure and timeouts with slow or unresponsive peers. */
 @Timeout(120)
@@ -145,6 +150,50 @@ class BackPressureTest {
         peer.awaitClosed();
 
         assertThat(received).hasSize(count).isSorted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leavesInputOfClosedPeerInTheSocketWhilePaused(boolean isUnix, @TempDir Path directory)
+            throws Exception {
+        if (isUnix) {
+            server.close();
+            server =
+                    new RawSocketTestServer(
+                            router, "port", "-1", "unix.path", directory.resolve("s").toString());
+        }
+        Uri realm = Uri.of("com.example.closed");
+        var received = new AtomicInteger();
+        router.onMessage((peer, message) -> received.incrementAndGet());
+        var frames = new ByteArrayOutputStream();
+        for (int i = 0; i < 150; i++) {
+            frames.write(RawClient.frame(200, new byte[200]));
+        }
+        RecordingConnectionHandler peer;
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            peer = router.nextHandler();
+            peer.onLoop(
+                    connection -> {
+                        connection.chargeTo(realm, 1);
+                        connection.setReading(false);
+                        return true;
+                    });
+            client.write(frames.toByteArray());
+        }
+        MemoryBudget input = NodeMemory.SHARED.realm(realm).input();
+
+        // The loop polls the closed socket between these tasks.
+        for (int i = 0; i < 100; i++) {
+            long buffered = peer.onLoop(connection -> input.used());
+            assertThat(buffered).isLessThan(10_000);
+        }
+        peer.onLoop(
+                connection -> {
+                    connection.setReading(true);
+                    return true;
+                });
+        peer.awaitClosed();
+        assertThat(received).hasValue(150);
     }
 
     @Test
