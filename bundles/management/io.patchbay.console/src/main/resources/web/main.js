@@ -28,6 +28,7 @@ import { playgroundPage } from './pages/playground.js';
 import { realmsPage } from './pages/realms.js';
 import { registrationsPage, sessionsPage, subscriptionsPage } from './pages/routing.js';
 import { relaysPage } from './pages/relays.js';
+import { roomPage, roomsPage } from './pages/rooms.js';
 import { sessionPage } from './pages/session.js';
 import { topSessionsPage, topUrisPage } from './pages/top.js';
 import { tracePage } from './pages/trace.js';
@@ -42,12 +43,12 @@ const POLL_INTERVAL_MS = 2000;
 /** The entries of the menu. Each shows its pages as tabs, and is named after the first. */
 const SECTIONS = {
   Monitoring: [[overviewPage], [trafficPage, topSessionsPage, topUrisPage], [failuresPage, tracePage], [clusterPage]],
-  Routing: [[sessionsPage, registrationsPage, subscriptionsPage], [historyPage], [playgroundPage]],
+  Routing: [[sessionsPage, registrationsPage, subscriptionsPage], [roomsPage], [historyPage], [playgroundPage]],
   'Access control': [[realmsPage], [usersPage, groupsPage], [grantsPage, sourcesPage, permissionsPage]],
   Integration: [[apisPage, contractsPage], [bridgesPage, relaysPage]],
   System: [[bundlesPage, featuresPage], [auditPage, logLevelsPage]],
 };
-const PAGES = [...Object.values(SECTIONS).flat(2), mappingPage, sessionPage];
+const PAGES = [...Object.values(SECTIONS).flat(2), mappingPage, roomPage, sessionPage];
 const NOT_FOUND = {
   title: 'Page not found',
   open: () => ({ view: () => emptyState('signpost-split', 'There is no such page', 'Choose one from the menu.') }),
@@ -59,7 +60,7 @@ let current = null;
 const resources = () => current?.instance?.resources ?? [];
 
 /** A tenant's administrator gets only the pages of their realm. */
-const isAvailable = (page) => !tenantRealm() || page.isPerRealm || page === sessionPage;
+const isAvailable = (page) => !tenantRealm() || page.isPerRealm || [roomPage, sessionPage].includes(page);
 
 function menu() {
   const available = (entries) => entries.map((pages) => pages.filter(isAvailable)).filter((pages) => pages.length > 0);

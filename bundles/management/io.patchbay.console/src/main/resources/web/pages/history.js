@@ -37,6 +37,7 @@ const RULES = {
     { title: 'Durable', cell: (rule) => (rule.is_durable ? 'Yes' : 'No') },
     { title: 'Events', isNumeric: true, cell: (rule) => withNote(integer(rule.events), 'events_max' in rule && `of ${integer(rule.events_max)}`) },
     { title: 'Size', isNumeric: true, cell: (rule) => withNote(bytes(rule.bytes), `of ${bytes(rule.bytes_max)}`) },
+    { title: 'Oldest event', cell: (rule) => dateTime(rule.oldest) },
     { title: 'Maximum age', isNumeric: true, cell: (rule) => duration(rule.age_max_s || undefined) },
   ],
   empty: emptyState('clock-history', 'No history rules', 'Add rules to the setting "history" of the realm.'),

@@ -49,6 +49,7 @@ class InterNodeProtocolsTest {
                     Map.entry("event history", "eventlog"),
                     Map.entry("bundle inventory", "bundles"),
                     Map.entry("events in the history", "history-events"),
+                    Map.entry("cleared topics", "history-cleared"),
                     Map.entry("durable subscriptions", "history-subscriptions"),
                     Map.entry("election of relays and bridge shards", "election"));
 

@@ -204,6 +204,28 @@ class CliIT {
     }
 
     @Test
+    void showsAndClearsOneRoom() {
+        createOpenRealm("rooms");
+        cli.run("realm update rooms --set 'history=[{\"uri\":\"room.\",\"events_max\":3}]'");
+        cli.run("publish room.a evicted -r rooms");
+        cli.run("publish room.a secret -o retain=true -r rooms");
+        cli.run("publish room.b first -r rooms");
+        cli.run("publish room.b second -r rooms");
+        assertThat(cli.run("room show room.a -r rooms"))
+                .contains("secret", "may have been evicted");
+        assertThat(cli.run("history list -r rooms")).containsPattern("\t\\d{4}-.*Z\t");
+
+        cli.run("room clear room.a -r rooms");
+
+        assertThat(cli.run("room show room.a -r rooms")).doesNotContain("secret", "evicted");
+        assertThat(cli.run("room show room.b -r rooms")).contains("first", "second");
+        assertThat(cli.expect(4, "room clear rom.a -r rooms").err()).contains("no history rule");
+        cli.run("publish room.b kept -o retain=true -r rooms");
+        assertThat(cli.run("subscribe room. -m prefix -o get_retained=true -n 1 -r rooms"))
+                .contains("kept");
+    }
+
+    @Test
     void resumesByNameAndListsLag() {
         createOpenRealm("jobs");
         cli.run("realm update jobs --set 'history=[{\"uri\":\"job.\",\"match\":\"prefix\"}]'");

@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.core.meta.RoomProcedures;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.RealmTrafficView;
 import io.patchbay.core.session.PluginVetoes;
@@ -86,6 +87,7 @@ public final class RouterServices {
                 bundle.registerService(EventTaps.class, router.realms().taps(), new Hashtable<>());
         register(ManagementProcedures.class, new RoutingProcedures(router.realms()));
         var sessions = router.newLocalSessions();
+        register(ManagementProcedures.class, new RoomProcedures(router.realms(), sessions));
         register(LocalSessions.class, sessions);
         register(RawSessions.class, sessions);
         register(ClusterProtocol.class, router.newRoutingProtocol());

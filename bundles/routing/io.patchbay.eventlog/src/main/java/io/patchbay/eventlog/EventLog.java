@@ -284,6 +284,13 @@ final class EventLog {
         attempt(parts -> storage.append(publication, topic, body));
     }
 
+    CompletableFuture<Void> clear(Uri topic) {
+        attempt(parts -> storage.commit());
+        return isFailed()
+                ? CompletableFuture.failedFuture(failure())
+                : context.clearedTopics().clear(topic, storage.latest(), context.nodes().self());
+    }
+
     /** Adds a read, or looks at it again. */
     void read(PendingRead read) {
         if (open == null) {
@@ -492,6 +499,7 @@ final class EventLog {
                 rule,
                 storage.count(),
                 storage.bytes(),
+                storage.oldestTime(),
                 counters.appended,
                 counters.unreplicated,
                 counters.writeFailures,

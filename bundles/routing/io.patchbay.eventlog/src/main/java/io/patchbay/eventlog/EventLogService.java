@@ -139,7 +139,8 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         settings,
                         new ProblemReporter(),
                         new IndexMemory(MemoryPolicy.HISTORY_INDEX.bytes()),
-                        new CopyLifecycle("history", "the event history"));
+                        new CopyLifecycle("history", "the event history"),
+                        new ClearedTopics(store));
         this.loop = loop;
         this.disk = Disk.open(directory.path());
         this.store = store;
@@ -394,10 +395,20 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                         result.complete(false);
                     } else {
                         forward(
-                                catalog.purge(found.get().dataId()).thenApply(done -> true),
+                                catalog.purge(found.get().dataId())
+                                        .thenCompose(
+                                                done ->
+                                                        context.clearedTopics()
+                                                                .forget(found.get().key()))
+                                        .thenApply(done -> true),
                                 result);
                     }
                 });
+    }
+
+    @Override
+    public CompletableFuture<Void> clear(LogId id, Uri topic) {
+        return submitRequest(result -> forward(require(id).clear(topic), result));
     }
 
     @Override

@@ -38,6 +38,9 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                     .required(STRING, "uri", "match")
                     .required(INTEGER, "events", "bytes", "bytes_max", "age_max_s")
                     .optional(INTEGER.describedAs("Absent without a limit"), "events_max")
+                    .optional(
+                            STRING.describedAs("Time of the oldest event, if there is one"),
+                            "oldest")
                     .required(BOOLEAN, "is_durable")
                     .optional(STRING, "error");
 
@@ -116,6 +119,9 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
         fields.put("bytes_max", log.rule().bytes());
         fields.put("age_max_s", log.rule().age().toSeconds());
         fields.put("is_durable", log.rule().isDurable());
+        if (log.oldest() != null) {
+            fields.put("oldest", log.oldest().toString());
+        }
         if (log.error() != null) {
             fields.put("error", log.error());
         }
@@ -169,7 +175,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
                             if (!exists) {
                                 throw ManagementError.exception(
                                         ManagementError.NOT_FOUND,
-                                        "the realm has no history rule with this URI and match policy; for a removed rule, see 'patchbay detached list'",
+                                        "the realm has no history rule with this URI and match policy; for one topic of a rule, use 'patchbay room clear'; for a removed rule, see 'patchbay detached list'",
                                         "uri");
                             }
                         });

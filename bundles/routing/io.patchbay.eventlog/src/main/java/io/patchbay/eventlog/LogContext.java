@@ -22,4 +22,5 @@ record LogContext(
         Supplier<EventLogSettings> settings,
         ProblemReporter problems,
         IndexMemory indexMemory,
-        CopyLifecycle lifecycle) {}
+        CopyLifecycle lifecycle,
+        ClearedTopics clearedTopics) {}

@@ -313,7 +313,9 @@ final class LogReaders {
                 if (entry == null) {
                     break;
                 }
-                entries.add(entry);
+                if (!storage.isCleared(entry)) {
+                    entries.add(entry);
+                }
                 bytes += entry.size();
             }
             charge(cursor);
@@ -332,7 +334,8 @@ final class LogReaders {
             return fail(read, Errors.noMemory());
         }
         read.result.complete(
-                new EventPage(events, position.format(), hasMore, fetcher.unavailableNodes()));
+                new EventPage(
+                        events, position.format(), hasMore, false, fetcher.unavailableNodes()));
         return Next.DONE;
     }
 

@@ -198,7 +198,8 @@ final class LogSearch {
                     isExhausted = true;
                 } else if (isInRange(entry)
                         && query.selects(entry.event())
-                        && reader.accepts(entry.event())) {
+                        && reader.accepts(entry.event())
+                        && !storage.isCleared(entry)) {
                     add(entry);
                 }
             }
@@ -249,7 +250,7 @@ final class LogSearch {
         }
     }
 
-    private void finish(LogStorage storage, Nodes nodes) {
+    private void finish(LogStorage storage, Nodes nodes) throws IOException {
         for (Map.Entry<Bound, Long> bound : query.bounds().entrySet()) {
             // Eviction during the search could have shortened the result.
             if (!isRetained(bounds.get(bound.getKey()), storage)) {
@@ -263,7 +264,11 @@ final class LogSearch {
         List<LoggedEvent> events = matches.stream().map(LogEntry::event).toList();
         Position before = backward == null ? null : backward.before();
         String earlier = before == null ? "" : before.before(matches).format();
-        result.complete(new EventPage(events, earlier, false, nodes.unreachable()));
+        boolean isTruncated =
+                backward != null
+                        && !isFull()
+                        && storage.isTruncated(backward.read().match(), backward.read().topic());
+        result.complete(new EventPage(events, earlier, false, isTruncated, nodes.unreachable()));
     }
 
     private static boolean isRetained(@Nullable LogEntry entry, LogStorage storage) {

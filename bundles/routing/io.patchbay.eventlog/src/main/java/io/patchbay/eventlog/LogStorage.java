@@ -9,6 +9,7 @@ import io.patchbay.support.disk.CopyState;
 import io.patchbay.support.disk.DamageReports;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.disk.PrivateFiles;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
 
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -311,6 +313,29 @@ final class LogStorage implements AutoCloseable {
             }
         }
         return bytes;
+    }
+
+    /** Returns the time of the oldest event as of the last {@link #evict}, or {@code null}. */
+    @Nullable Instant oldestTime() {
+        return oldestEvent == null ? null : Instant.ofEpochMilli(oldestEvent.head.timeMillis());
+    }
+
+    boolean isCleared(LogEntry entry) {
+        return context.clearedTopics().isCleared(key, entry);
+    }
+
+    /**
+     * Returns whether events of a pattern may have been evicted or lost, other than cleared ones.
+     */
+    boolean isTruncated(MatchPolicy match, Uri pattern) throws IOException {
+        Position start =
+                match == MatchPolicy.EXACT
+                        ? context.clearedTopics().startOf(key, pattern)
+                        : Position.startOf(key);
+        try (var cursor =
+                new LogCursor(this, context.nodes(), start, keys.ofPattern(match, pattern), 0)) {
+            return cursor.isAtGap();
+        }
     }
 
     long count() {

@@ -70,9 +70,12 @@ record ReadProcedures(EventLogService logs, HistoryCall call) {
                         newestFirst.events().reversed(),
                         end,
                         false,
+                        newestFirst.isTruncated(),
                         newestFirst.unreachableNodes());
         Map<String, Object> earlier = Map.of("earlier", newestFirst.position());
-        if (!tryRespond(page, page.events().isEmpty() ? Map.of() : earlier)) {
+        var fields = new HashMap<String, Object>(page.events().isEmpty() ? Map.of() : earlier);
+        fields.put("truncated", page.isTruncated());
+        if (!tryRespond(page, fields)) {
             switch (page.events().size()) {
                 case 0 -> throw tooLarge();
                 case 1 -> throw undeliverableEvent(end, earlier);

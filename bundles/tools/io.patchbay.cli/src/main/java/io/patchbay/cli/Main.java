@@ -123,6 +123,7 @@ public final class Main {
                         ConfigCommands.config().subcommands(List.of(ConfigApplyCommand.command())),
                         NodeCommands.cluster().subcommands(ToolCommands.certificates()),
                         HistoryCommands.history(),
+                        HistoryCommands.room(),
                         NodeCommands.detached(),
                         NodeCommands.backup(),
                         ToolCommands.store())

@@ -202,6 +202,26 @@ class ConsoleIT {
     }
 
     @Test
+    void listsRoomAndClearsIt() {
+        browser.evaluate(
+                """
+                globalThis.member = new WebSocket('%s', 'wamp.2.json');
+                member.onopen = () => member.send(JSON.stringify([1, 'chat', { roles: { caller: {} } }]));
+                member.onmessage = () => {
+                  member.onmessage = null;
+                  member.send(JSON.stringify([48, 1, {}, 'wamp.presence.enter', ['chat.room', { name: '%s' }]]));
+                  member.send(JSON.stringify([16, 2, {}, 'chat.room', ['hello']]));
+                };
+                location.hash = '#/rooms?realm=chat'
+                """
+                        .formatted(router.url(Transport.WEBSOCKET), MARKUP));
+
+        user.sees("chat.room 1").checkAccessibility().click("chat.room");
+        user.sees("onerror").sees("hello").checkAccessibility();
+        user.click("Clear room").submit("Clear room").sees("No events");
+    }
+
+    @Test
     void browsesContractsAndFillsPlayground() throws IOException {
         String document =
                 Files.readString(Path.of("../../distribution/docs/examples/contracts/todo.json"));

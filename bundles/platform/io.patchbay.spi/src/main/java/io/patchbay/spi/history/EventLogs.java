@@ -45,6 +45,14 @@ public interface EventLogs {
     @Nullable CompletableFuture<Void> append(
             List<LogId> logs, long publication, Uri topic, byte[] body);
 
+    /**
+     * Hides the events of a topic that this node has from the readers on all nodes. Call it on each
+     * node, because only the publisher's node is sure to have an event.
+     *
+     * @return a future that completes when this is stored and in effect on this node
+     */
+    CompletableFuture<Void> clear(LogId log, Uri topic);
+
     /** Makes the readers of a log get a gap, because events were dispatched but not appended. */
     void reportLoss(LogId log, long events);
 

@@ -670,6 +670,11 @@ public final class Broker {
                 });
     }
 
+    /** Removes the retained events of a topic. Thread-safe. */
+    public void clearRetained(Uri topic) {
+        retained.clear(topic, policy.retention());
+    }
+
     /** Removes all retained events. Thread-safe. */
     public void clearRetained() {
         retained.topics().forEachRemaining(retained::remove);

@@ -306,9 +306,20 @@ final class RetainedEvents {
             if (!event.isExpired(now) || dropped++ == IncrementalTaskQueue.BATCH_SIZE) {
                 return;
             }
-            drop(event);
-            retain(event.toTombstone(), limits);
+            replaceWithTombstone(event, limits);
         }
+    }
+
+    /** Replaces the events of a topic with tombstones. */
+    void clear(Uri topic, RetentionLimits limits) {
+        all(topic).stream()
+                .filter(event -> !event.isTombstone())
+                .forEach(event -> replaceWithTombstone(event, limits));
+    }
+
+    private void replaceWithTombstone(RetainedEvent event, RetentionLimits limits) {
+        drop(event);
+        retain(event.toTombstone(), limits);
     }
 
     private void drop(RetainedEvent event) {

@@ -7,6 +7,7 @@ import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.presence.RealmPresence;
 import io.patchbay.spi.realm.Feature;
 import io.patchbay.support.memory.SizeEstimator;
 import io.patchbay.wamp.Message;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -90,6 +92,11 @@ public final class MetaApi implements RealmMetaApi {
     @Override
     public Iterator<Uri> enteredTopics(RouterSession session) {
         return presence.enteredTopics(session);
+    }
+
+    @Override
+    public void forEachPresenceEntry(BiConsumer<Uri, RealmPresence.Entry> action) {
+        presence.forEachEntry(action);
     }
 
     @Override

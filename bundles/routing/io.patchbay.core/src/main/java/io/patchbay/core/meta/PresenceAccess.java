@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -232,6 +233,10 @@ final class PresenceAccess {
             current.execute(() -> state.sync(current.presence, topic));
             current.post(() -> account.adjust(-freed));
         }
+    }
+
+    void forEachEntry(BiConsumer<Uri, Entry> action) {
+        bySession.values().forEach(state -> state.entries.forEach(action));
     }
 
     Iterator<Uri> enteredTopics(RouterSession session) {

@@ -27,6 +27,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
+import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
 import java.util.List;
@@ -215,10 +216,14 @@ public final class RoutingProcedures implements ManagementProcedures {
     }
 
     private Realm realm(ManagementCall call) {
-        Realm realm = realms.find(call.realm()).orElse(null);
+        return require(realms, call.realm());
+    }
+
+    static Realm require(RealmRegistry realms, Uri uri) {
+        Realm realm = realms.find(uri).orElse(null);
         if (realm == null) {
             throw ManagementError.exception(
-                    ManagementError.NOT_FOUND, "there is no realm '" + call.realm() + "'");
+                    ManagementError.NOT_FOUND, "there is no realm '" + uri + "'");
         }
         return realm;
     }

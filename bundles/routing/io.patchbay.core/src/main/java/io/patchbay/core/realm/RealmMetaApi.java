@@ -5,12 +5,14 @@ import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.dealer.BuiltInProcedures;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.spi.cluster.Node;
+import io.patchbay.spi.presence.RealmPresence;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.function.BiConsumer;
 
 /** The meta API of a realm, as seen by the dealer and by other nodes. Thread-safe. */
 public interface RealmMetaApi extends BuiltInProcedures {
@@ -41,6 +43,9 @@ public interface RealmMetaApi extends BuiltInProcedures {
 
     /** Returns a weakly consistent iterator over the topics in which a session is present. */
     Iterator<Uri> enteredTopics(RouterSession session);
+
+    /** Visits the topics and entries of all local sessions. Must not run on an event loop. */
+    void forEachPresenceEntry(BiConsumer<Uri, RealmPresence.Entry> action);
 
     /** Ends the presence of a session in a topic. Runs on the session's event loop. */
     void leaveTopic(RouterSession session, Uri topic);

@@ -10,6 +10,7 @@ import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.meta.RoomProcedures;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.testkit.TestClient;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Tests management procedures on three nodes, each with one callee and subscriber. */
 class ManagementAcrossNodesTest {
@@ -81,11 +83,12 @@ class ManagementAcrossNodesTest {
     }
 
     private ManagementProcedure procedure(int node, String name) {
-        return new RoutingProcedures(nodes.get(node).realms())
-                .procedures().stream()
-                        .filter(item -> item.operation().name().equals(name))
-                        .findFirst()
-                        .orElseThrow();
+        var realms = nodes.get(node).realms();
+        return Stream.of(new RoutingProcedures(realms), new RoomProcedures(realms, null))
+                .flatMap(declared -> declared.procedures().stream())
+                .filter(item -> item.operation().name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     private Payload call(String name, Map<String, Object> arguments) {
@@ -105,6 +108,38 @@ class ManagementAcrossNodesTest {
 
     private static Dict dict(Object value) {
         return Dict.of("it", value).dict("it");
+    }
+
+    @Test
+    void countsEachMemberOfARoomOnceAndPagesAcrossNodes() {
+        for (int node = 0; node < 3; node++) {
+            nodes.get(node).setPresenceRunning(true);
+            for (String user : List.of("ann", "user" + node)) {
+                TestClient member = nodes.get(node).joinAs(0, user, "staff");
+                for (String room : List.of("room.all", "room.of" + node)) {
+                    member.call("wamp.presence.enter", room, Map.of());
+                    member.next(Message.Result.class);
+                }
+            }
+        }
+
+        assertThat(call("room.list", Map.of(), Map.of("limit", 2L)).args().getFirst())
+                .isEqualTo(
+                        List.of(
+                                Map.of("topic", "room.all", "members", 4L),
+                                Map.of("topic", "room.of0", "members", 2L)));
+        assertThat(call("room.list", Map.of(), Map.of("after", "room.of1")).args().getFirst())
+                .isEqualTo(List.of(Map.of("topic", "room.of2", "members", 2L)));
+        assertThat(
+                        (List<?>)
+                                call(
+                                                "room.member.list",
+                                                Map.of("topic", "room.all"),
+                                                Map.of("limit", 3L))
+                                        .args()
+                                        .getFirst())
+                .extracting(member -> dict(member).get("authid"))
+                .containsExactly("ann", "user0", "user1");
     }
 
     @Test

@@ -156,6 +156,7 @@ final class AdminRequest {
             case "id" -> "ID, as the list shows it.";
             case "session", "subscription", "api", "document" ->
                     "ID of the " + placeholder.replace("api", "API") + ".";
+            case "topic" -> "Topic of the room.";
             case "revision" -> "Revision number.";
             default -> "Name of the " + placeholder + ".";
         };
@@ -508,11 +509,13 @@ final class AdminRequest {
         if (exchange != null) {
             return exchange.run(call);
         }
-        return pageKey == null ? call.send(method) : fetchPages(call, pageKey);
+        return pageKey == null
+                ? call.send(method)
+                : fetchPages(call, pageKey, call.invocation.getLong(LIMIT));
     }
 
-    private static List<Object> fetchPages(Call call, String key) throws IOException {
-        long limit = call.invocation.getLong(LIMIT);
+    /** Fetches up to {@code limit} entries, or all if it is 0. */
+    static List<Object> fetchPages(Call call, String key, long limit) throws IOException {
         var items = new ArrayList<Object>();
         while (limit == 0 || items.size() < limit) {
             long size = limit == 0 ? PAGE_SIZE : Math.min(PAGE_SIZE, limit - items.size());

@@ -5,12 +5,69 @@ import static io.patchbay.cli.admin.AdminRequest.get;
 import static io.patchbay.cli.admin.AdminRequest.group;
 
 import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.Invocation;
+import io.patchbay.cli.command.Table;
+import io.patchbay.cli.command.Terminal;
+import io.patchbay.json.JsonValues;
 
-/** The commands for the event history and its durable subscriptions. */
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+
+/** The commands for the event history, its durable subscriptions and rooms. */
 public final class HistoryCommands {
     private static final String SUBSCRIPTIONS = "/realms/{realm}/durable_subscriptions";
 
+    private static final String ROOM = "/realms/{realm}/rooms/{topic}";
+
     private HistoryCommands() {}
+
+    public static Command room() {
+        return group(
+                "room",
+                "Inspect the members and events of topics, and clear them.",
+                get("list", "/realms/{realm}/rooms", "List the topics that have members.")
+                        .example("--realm shop --watch")
+                        .query("search", SecurityCommands.SEARCH)
+                        .pagedBy("topic")
+                        .columns("topic", "members"),
+                get("show", ROOM, "Print the members of a topic and its last ten events.")
+                        .example("orders.acme --realm shop")
+                        .exchange(HistoryCommands::fetchRoom)
+                        .renderer(HistoryCommands::printRoom),
+                delete(
+                                "clear",
+                                ROOM + "/events",
+                                "Make the events of a topic unreadable on all nodes.")
+                        .example("orders.acme --realm shop")
+                        .confirm("Clear all recorded and retained events of {topic}?")
+                        .done("Cleared the events of {topic}."));
+    }
+
+    private static Object fetchRoom(AdminRequest.Call call) throws IOException {
+        var room = JsonValues.toMap(call.client().get(call.path() + "/events"));
+        var members =
+                new AdminRequest.Call(
+                        call.invocation(), call.client(), call.path() + "/members", null);
+        room.put("members", AdminRequest.fetchPages(members, "authid", 0));
+        return room;
+    }
+
+    private static void printRoom(Invocation invocation, @Nullable Object room) {
+        Terminal terminal = invocation.terminal();
+        terminal.println("Members:");
+        Table.of("authid", "entered=time", "data")
+                .print(invocation, JsonValues.asArray(JsonValues.get(room, "members")));
+        if (!Boolean.TRUE.equals(JsonValues.get(room, "is_recorded"))) {
+            terminal.println("\nNo history rule records this topic.");
+            return;
+        }
+        boolean isTruncated = Boolean.TRUE.equals(JsonValues.get(room, "truncated"));
+        terminal.println(
+                isTruncated ? "\nEvents (older ones may have been evicted):" : "\nEvents:");
+        Table.of("time=timestamp", "args", "kwargs")
+                .print(invocation, JsonValues.asArray(JsonValues.get(room, "events")));
+    }
 
     public static Command history() {
         return group(
@@ -28,6 +85,7 @@ public final class HistoryCommands {
                                 "bytes",
                                 "bytes_max",
                                 "age_max_s",
+                                "oldest",
                                 "durable=is_durable",
                                 "error"),
                 delete(
