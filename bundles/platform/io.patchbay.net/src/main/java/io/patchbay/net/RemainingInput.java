@@ -20,8 +20,12 @@ public interface RemainingInput {
         }
     }
 
-    /** Passes one read to the pipeline, or closes the channel at the end of the input. */
-    default void read(Channel channel, int maxBytes) {
+    /**
+     * Passes one read to the pipeline, or closes the channel at the end of the input.
+     *
+     * @return false at the end. The channel may still be active, while TLS waits to send its alert
+     */
+    default boolean read(Channel channel, int maxBytes) {
         stopPolling(channel);
         ByteBuf buffer = channel.alloc().directBuffer(maxBytes);
         try {
@@ -31,9 +35,10 @@ public interface RemainingInput {
         }
         if (buffer.isReadable()) {
             channel.pipeline().fireChannelRead(buffer).fireChannelReadComplete();
-        } else {
-            buffer.release();
-            channel.close();
+            return true;
         }
+        buffer.release();
+        channel.close();
+        return false;
     }
 }

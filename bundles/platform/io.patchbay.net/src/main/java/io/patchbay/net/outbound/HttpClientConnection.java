@@ -353,7 +353,9 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
             boolean wasPaused = !inboundQueue.isEmpty();
             inboundQueue.drain();
             while (remainingInput != null && inboundQueue.isEmpty() && channel.isActive()) {
-                remainingInput.read(channel, READ_BYTES);
+                if (!remainingInput.read(channel, READ_BYTES)) {
+                    break;
+                }
             }
             if (wasPaused) {
                 restartTimeout();

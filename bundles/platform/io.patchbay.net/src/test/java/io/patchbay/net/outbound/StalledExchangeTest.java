@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.outbound.ClientRequest;
@@ -13,6 +14,7 @@ import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.net.EventLoops;
+import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,8 +23,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -33,6 +37,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLSocket;
 
 /** Stalls each side of an exchange at each stage, and checks which side is blamed. */
 @Timeout(120)
@@ -41,13 +48,14 @@ class StalledExchangeTest {
     private static final String HEAD = "HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n";
     private static final int LARGE_BYTES = 1 << 20;
 
+    @TempDir private Path base;
     private EventLoops loops;
     private OutboundService outbound;
     private OutboundClient client;
     private ServerSocket server;
 
     @BeforeEach
-    void start(@TempDir Path base) throws IOException {
+    void start() throws IOException {
         loops = new EventLoops(Map.of("io.threads", "1"));
         outbound = new OutboundService(loops, base);
         client = outbound.open("test", ConnectionSettings.DEFAULTS);
@@ -136,6 +144,50 @@ class StalledExchangeTest {
             assertThat(read(head).join()).isEqualTo(bytes);
             sent.join();
         }
+    }
+
+    /**
+     * The server ends its output while the client pauses. If it has not read the upload, TLS cannot
+     * close the channel at once. The event loop must neither poll nor wait for that.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8_000_000})
+    void staysIdleAfterTlsServerHasClosedDuringSlowDownload(int requestBytes) throws Exception {
+        var certificate = TestCertificate.create(base, "server");
+        var settings =
+                ConnectionSettings.read(ConfigReader.of(Map.of("tls_ca_file", "server.crt")));
+        URI uri = URI.create("https://localhost:" + server.getLocalPort());
+        try (OutboundClient secure = outbound.open("tls", settings)) {
+            var response =
+                    secure.stream(
+                            ClientRequest.of("POST", uri, Map.of(), new byte[requestBytes])
+                                    .withTimeouts(Duration.ofMinutes(1), Duration.ofMinutes(1)));
+            try (Socket socket = server.accept()) {
+                var tls =
+                        (SSLSocket)
+                                certificate
+                                        .trusting(certificate)
+                                        .getSocketFactory()
+                                        .createSocket(socket, null, false);
+                tls.getOutputStream()
+                        .write((HEAD.formatted(60_000) + "x".repeat(60_000)).getBytes(US_ASCII));
+                HttpResponse head = response.join();
+                socket.shutdownOutput();
+                long idleNanos = loopCpuNanos();
+                outlastTimeout();
+                outlastTimeout();
+                assertThat(loopCpuNanos() - idleNanos).isLessThan(TIMEOUT.toNanos() / 2);
+
+                assertThat(read(head).join()).isEqualTo(60_000);
+                assertThat(loopCpuNanos()).as("the event loop still runs tasks").isPositive();
+            }
+        }
+    }
+
+    private long loopCpuNanos() throws Exception {
+        return loops.workers()
+                .submit(ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime)
+                .get(30, TimeUnit.SECONDS);
     }
 
     private static void respond(Socket socket, int bytes) {
