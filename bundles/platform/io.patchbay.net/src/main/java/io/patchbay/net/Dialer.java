@@ -8,6 +8,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -58,9 +59,11 @@ public final class Dialer {
                 });
     }
 
+    /** Omits the address, which Netty appends in a wrapper and the caller names itself. */
     private static Throwable withReadableMessage(Throwable cause) {
-        return cause instanceof ConnectException
-                ? new ConnectException(NettyChannels.systemErrorMessage(cause)).initCause(cause)
+        Throwable original = cause.getCause() == null ? cause : cause.getCause();
+        return cause instanceof SocketException
+                ? new ConnectException(NettyChannels.systemErrorMessage(original)).initCause(cause)
                 : cause;
     }
 

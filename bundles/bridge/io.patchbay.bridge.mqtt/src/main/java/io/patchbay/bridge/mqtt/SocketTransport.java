@@ -24,7 +24,9 @@ final class SocketTransport {
     private final OutboundClient client;
 
     /** Closed directly, because closing a TLS socket waits for a blocked writer. */
-    private final Socket tcp = new Socket();
+    private volatile Socket tcp = new Socket();
+
+    private volatile boolean isClosed;
 
     private volatile InputStream input = InputStream.nullInputStream();
     private volatile OutputStream output = OutputStream.nullOutputStream();
@@ -40,9 +42,14 @@ final class SocketTransport {
     /** Blocks until connected, including any TLS and WebSocket handshake. */
     void connect() throws IOException {
         Map<String, String> headers = endpoint.isWebSocket() ? awaitHeaders() : Map.of();
-        tcp.setTcpNoDelay(true);
+
         Socket socket =
-                client.connect(tcp, endpoint.uri().getHost(), endpoint.port(), endpoint.isSecure());
+                client.connect(
+                        this::newSocket,
+                        endpoint.uri().getHost(),
+                        endpoint.port(),
+                        endpoint.isSecure());
+        tcp.setTcpNoDelay(true);
         if (endpoint.isWebSocket()) {
             var webSocket = new PahoWebSocket(outputOf(socket));
             input = webSocket.open(inputOf(socket), endpoint, headers);
@@ -51,6 +58,14 @@ final class SocketTransport {
             input = inputOf(socket);
             output = outputOf(socket);
         }
+    }
+
+    private Socket newSocket() {
+        tcp = new Socket();
+        if (isClosed) {
+            close();
+        }
+        return tcp;
     }
 
     private Map<String, String> awaitHeaders() throws OutboundException {
@@ -115,6 +130,7 @@ final class SocketTransport {
 
     /** Closes the connection in any state and unblocks its streams. Called from any thread. */
     void close() {
+        isClosed = true;
         try {
             tcp.close();
         } catch (IOException e) {

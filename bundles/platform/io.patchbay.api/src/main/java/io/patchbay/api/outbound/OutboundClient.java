@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
@@ -63,10 +64,12 @@ public interface OutboundClient extends AutoCloseable {
      * Connects a socket for another protocol, through the proxy if there is one. Blocks; the
      * connect timeout applies to each step.
      *
-     * @param socket an unconnected socket, which the caller closes, also to abort this method
-     * @return the given socket, or a TLS socket on top of it whose server has been verified
+     * @param sockets returns a new, unconnected socket for each address of the host. The caller
+     *     closes the last one. To abort this method, it also closes any that it returns later
+     * @return the last socket, or a TLS socket on top of it whose server has been verified
      */
-    Socket connect(Socket socket, String host, int port, boolean isTls) throws OutboundException;
+    Socket connect(Supplier<Socket> sockets, String host, int port, boolean isTls)
+            throws OutboundException;
 
     /**
      * Returns the current TLS context, for a library that opens its own connections. Call it for

@@ -30,8 +30,6 @@ import javax.net.ssl.SSLEngine;
  * steps of the handshake.
  */
 final class ChannelConnector extends ChannelInboundHandlerAdapter {
-    /** Keeps the time for one address usable if a name has many. */
-    private static final int MAX_TIMEOUT_SHARES = 4;
 
     private enum State {
         CONNECTING,
@@ -107,7 +105,7 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Tries the addresses in order. They share the timeout, so that a silent one leaves time. */
+    /** Tries the addresses in order. */
     private void dial(
             Dialer dialer,
             List<InetSocketAddress> addresses,
@@ -117,9 +115,7 @@ final class ChannelConnector extends ChannelInboundHandlerAdapter {
         dialer.dial(
                 loop,
                 addresses.get(index),
-                isLast
-                        ? timeout
-                        : timeout.dividedBy(Math.min(addresses.size(), MAX_TIMEOUT_SHARES)),
+                Route.timeoutOfAddress(index, addresses.size(), timeout),
                 opened -> install(opened, created),
                 failure -> {
                     if (isLast || state == State.DONE) {

@@ -32,6 +32,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
@@ -275,10 +276,10 @@ public final class NettyOutboundClient implements OutboundClient {
     }
 
     @Override
-    public Socket connect(Socket socket, String host, int port, boolean isTls)
+    public Socket connect(Supplier<Socket> sockets, String host, int port, boolean isTls)
             throws OutboundException {
         return tunneled(awaitCredentials(), host, port, isTls ? Trust.CONFIGURED : null)
-                .connect(socket, settings.connectTimeout());
+                .connect(sockets, settings.connectTimeout());
     }
 
     /**

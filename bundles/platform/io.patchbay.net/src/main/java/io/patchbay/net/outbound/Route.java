@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLEngine;
@@ -35,6 +36,9 @@ record Route(
         ClientTls tls,
         @Nullable HttpProxy proxy,
         boolean isTunneled) {
+    /** Keeps the time for one address usable if a name has many. */
+    private static final int MAX_TIMEOUT_SHARES = 4;
+
     Route {
         host = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
@@ -67,9 +71,9 @@ record Route(
     }
 
     /** The blocking counterpart of {@link ChannelConnector}. */
-    Socket connect(Socket socket, Duration timeout) throws OutboundException {
+    Socket connect(Supplier<Socket> sockets, Duration timeout) throws OutboundException {
         try {
-            socket.connect(resolve().getFirst(), (int) timeout.toMillis());
+            Socket socket = dial(sockets, resolve(), timeout);
             socket.setSoTimeout((int) timeout.toMillis());
             HttpProxy.Tunnel tunnel = newTunnel();
             if (tunnel != null) {
@@ -84,6 +88,36 @@ record Route(
         } catch (IOException | RuntimeException e) {
             throw unreachable(e, timeout);
         }
+    }
+
+    private static Socket dial(
+            Supplier<Socket> sockets, List<InetSocketAddress> addresses, Duration timeout)
+            throws IOException {
+        for (int index = 0; ; index++) {
+            Socket socket = sockets.get();
+            try {
+                socket.connect(
+                        addresses.get(index),
+                        (int)
+                                Math.max(
+                                        1,
+                                        timeoutOfAddress(index, addresses.size(), timeout)
+                                                .toMillis()));
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                if (index == addresses.size() - 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Divides the timeout between the addresses of a name, so that a silent one leaves time. */
+    static Duration timeoutOfAddress(int index, int count, Duration timeout) {
+        return index == count - 1
+                ? timeout
+                : timeout.dividedBy(Math.min(count, MAX_TIMEOUT_SHARES));
     }
 
     private Socket handshake(Socket socket, Trust accepted, Duration timeout) throws IOException {

@@ -108,7 +108,8 @@ class OutboundServiceTest {
             Throwable thrown =
                     catchThrowable(
                             () -> {
-                                Socket secure = client.connect(socket, "localhost", port, true);
+                                Socket secure =
+                                        client.connect(() -> socket, "localhost", port, true);
                                 secure.getInputStream().read();
                                 throw new EOFException();
                             });
@@ -168,6 +169,7 @@ class OutboundServiceTest {
         OutboundException failure = failure(open(Map.of()), peer.url());
 
         assertThat(failure.reason()).isEqualTo(Reason.UNREACHABLE);
+        assertThat(failure.getMessage()).matches("cannot connect to [\\w.]+:\\d+: [^:/(]+");
         assertThat(failure.isUnsent()).isTrue();
     }
 
@@ -296,6 +298,10 @@ class OutboundServiceTest {
                 get(open(Map.of()), "http://" + TestResolver.TWO_ADDRESSES + ":" + port);
 
         assertThat(response.status()).isEqualTo(200);
+        try (Socket socket =
+                open(Map.of()).connect(Socket::new, TestResolver.TWO_ADDRESSES, port, false)) {
+            assertThat(socket.isConnected()).isTrue();
+        }
     }
 
     @Test
@@ -369,7 +375,7 @@ class OutboundServiceTest {
 
         assertThat(get(client, peer.url()).status()).isEqualTo(200);
         try (var socket = new Socket()) {
-            client.connect(socket, "localhost", peer.port(), true);
+            client.connect(() -> socket, "localhost", peer.port(), true);
         }
         assertThat(get(client, "http://service.invalid/a?b").status()).isEqualTo(200);
 
