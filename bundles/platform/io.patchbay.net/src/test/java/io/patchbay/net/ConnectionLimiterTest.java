@@ -35,4 +35,18 @@ class ConnectionLimiterTest {
 
         assertThat(exhaust("server")).isEqualTo(48);
     }
+
+    @Test
+    void isCrowdedWhileMoreThanHalfIsInUse() {
+        int outbound = exhaust("server");
+        for (int i = outbound; i < 400; i++) {
+            limiter.onAccepted();
+        }
+        assertThat(limiter.isCrowded()).isFalse();
+
+        limiter.onAccepted();
+        assertThat(limiter.isCrowded()).isTrue();
+        limiter.release("server");
+        assertThat(limiter.isCrowded()).isFalse();
+    }
 }

@@ -50,7 +50,7 @@ final class HttpCounters {
         for (int i = 1; i < STATUS_CLASSES; i++) {
             metrics.counter(
                     "patchbay_http_responses_total",
-                    "HTTP responses, by status class such as `2xx`",
+                    "HTTP responses that were not cut off, by status class such as `2xx`. An event stream counts when it begins",
                     responses[i].sum(),
                     "status",
                     i + "xx");
@@ -70,7 +70,7 @@ final class HttpCounters {
                 timeouts.sum());
         metrics.counter(
                 "patchbay_http_responses_aborted_total",
-                "HTTP responses aborted because the body publisher failed",
+                "HTTP responses that were cut off, because their source failed or the connection was closed",
                 abortedResponses.sum());
         metrics.counter(
                 "patchbay_http_upgrades_total",

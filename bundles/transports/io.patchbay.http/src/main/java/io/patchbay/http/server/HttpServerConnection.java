@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -457,9 +458,14 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Returns the size of the connection, unless it is shared between HTTP/2 streams. */
+    /** Returns the size of the connection, or this stream's share of it. */
     private long ownBytes() {
-        return channel instanceof Http2StreamChannel ? 0 : memory.overheadBytes();
+        Http2FrameCodec codec =
+                channel instanceof Http2StreamChannel
+                        ? channel.parent().pipeline().get(Http2FrameCodec.class)
+                        : null;
+        int streams = codec == null ? 1 : codec.connection().numActiveStreams();
+        return memory.overheadBytes() / Math.max(1, streams);
     }
 
     private void fail(String path, @Nullable Throwable failure) {

@@ -49,6 +49,9 @@ final class ResponseWriter implements OutgoingBody.Callback {
     private @Nullable OutgoingBody stream;
     private boolean keepAlive;
 
+    /** The status of a response that is counted when it ends, or 0. */
+    private int uncountedStatus;
+
     ResponseWriter(
             Channel channel,
             ListenerContext listenerContext,
@@ -127,14 +130,15 @@ final class ResponseWriter implements OutgoingBody.Callback {
     private void send(RequestHead request, HttpResponse source) {
         Map<String, String> defaultHeaders = listenerContext.settings().headers();
         var response = new NettyResponseFactory(request, source, defaultHeaders, keepAlive).full();
-        listenerContext.counters().responded(response.status().code());
         int bytes = response.content().readableBytes();
         if (bytes > OutgoingBody.SLICE_BYTES) {
+            uncountedStatus = response.status().code();
             HttpVersion version = response.protocolVersion();
             channel.write(new DefaultHttpResponse(version, response.status(), response.headers()));
             OutgoingBody.writeSlices(channel, response.content(), this::onWritten);
             onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
         } else {
+            listenerContext.counters().responded(response.status().code());
             channel.writeAndFlush(response).addListener(sent -> onWriteComplete(sent, bytes));
         }
     }
@@ -147,23 +151,32 @@ final class ResponseWriter implements OutgoingBody.Callback {
         Map<String, String> defaultHeaders = listenerContext.settings().headers();
         var head = new NettyResponseFactory(request, response, defaultHeaders, keepOpen).streamed();
         keepAlive = keepOpen;
-        listenerContext.counters().responded(head.status().code());
+        if (response.isEventStream()) { // it normally ends when the client leaves
+            listenerContext.counters().responded(head.status().code());
+        } else {
+            uncountedStatus = head.status().code();
+        }
         // A first chunk that is already at hand shares the system call and the packet of the head.
         channel.write(head);
         channel.eventLoop().execute(channel::flush);
         GzipCompressor compressor = compressesStream ? new GzipCompressor() : null;
-        stream = new OutgoingBody(channel, this, length, sendsBody, compressor);
+        var body = new OutgoingBody(channel, this, length, sendsBody, compressor);
+        stream = body;
         onProgress();
         try {
-            response.stream().orElseThrow().subscribe(stream);
+            response.stream().orElseThrow().subscribe(body);
         } catch (RuntimeException | Error e) {
-            cancel();
+            body.cancel();
             onBodyError(e);
         }
     }
 
-    /** Cancels the streamed body, if any. */
+    /** Abandons the response that is being written, if any. */
     void cancel() {
+        if (uncountedStatus != 0) {
+            uncountedStatus = 0;
+            listenerContext.counters().responseAborted();
+        }
         if (stream != null) {
             stream.cancel();
             stream = null;
@@ -198,6 +211,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
     @Override
     public void onBodyError(Throwable cause) {
         stream = null;
+        uncountedStatus = 0;
         channel.flush();
         listenerContext.counters().responseAborted();
         callback.onFailed(cause);
@@ -205,6 +219,10 @@ final class ResponseWriter implements OutgoingBody.Callback {
 
     private void onWriteComplete(Future<?> future, int bodyBytes) {
         if (future.isSuccess()) {
+            if (uncountedStatus != 0) {
+                listenerContext.counters().responded(uncountedStatus);
+                uncountedStatus = 0;
+            }
             callback.onWritten(bodyBytes);
             callback.onSent(keepAlive);
         } else if (future.cause() != null) {

@@ -1,9 +1,11 @@
 package io.patchbay.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.http.message.GzipCompressor;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 
@@ -83,6 +86,50 @@ class HttpResponseProcessingTest {
         mount(HttpResponse.streamed(200, body).withHeader("content-type", "text/event-stream"));
 
         assertThat(gunzip(get().body())).isEqualTo("one two");
+    }
+
+    @Test
+    void sendsStreamsUncompressedWhileAllCompressorsAreOpen() throws Exception {
+        configure("compression.threshold", "1B");
+        fixture.mount("/x", request -> CompletableFuture.completedStage(textStream()));
+        var compressors = new ArrayList<GzipCompressor>();
+        try {
+            while (GzipCompressor.isCompressible(textStream(), 1)) {
+                compressors.add(new GzipCompressor());
+            }
+            assertThat(get().body()).asString().isEqualTo("text");
+
+            compressors.removeLast().close();
+            assertThat(gunzip(get().body())).isEqualTo("text");
+            assertThat(gunzip(get().body())).as("the compressor was released").isEqualTo("text");
+        } finally {
+            compressors.forEach(GzipCompressor::close);
+        }
+    }
+
+    private static HttpResponse textStream() {
+        var body = new BodyWriter(10);
+        body.write("text".getBytes(StandardCharsets.UTF_8));
+        body.end();
+        return HttpResponse.streamed(200, body).withHeader("content-type", "text/plain");
+    }
+
+    @Test
+    void closesConnectionAfter503OnlyWhileDescriptorsAreScarce() throws IOException {
+        mount(HttpResponse.of(503));
+        String request = "GET /x HTTP/1.1\r\nhost: x\r\n\r\n";
+        var limiter = fixture.loops().connectionLimiter();
+        try (RawHttpClient client = fixture.connect()) {
+            assertThat(client.send(request).readHead()).doesNotContain("connection: close");
+
+            String server = "a";
+            for (int i = 0; i < 1_000_000 && !limiter.isCrowded(); i++) {
+                server = limiter.tryAcquire(server) ? server : "server" + i;
+            }
+            assumeTrue(limiter.isCrowded(), "this process may open too many files");
+
+            assertThat(client.send(request).readToEnd()).contains("connection: close");
+        }
     }
 
     @ParameterizedTest

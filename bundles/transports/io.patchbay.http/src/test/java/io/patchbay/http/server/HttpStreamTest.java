@@ -18,10 +18,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -377,10 +379,75 @@ class HttpStreamTest {
         String response = fixture.exchange(GET);
 
         assertThat(response).endsWith("4\r\nhalf\r\n").doesNotContain("secret");
-        assertThat(
-                        new MetricSnapshot(fixture.listener())
-                                .get("patchbay_http_responses_aborted_total"))
-                .isEqualTo(1);
+        assertOnlyResponseWasAborted();
+    }
+
+    @Test
+    void countsResponseThatTheClientAbandons() throws IOException {
+        fixture.mount("/s", request -> completed(HttpResponse.streamed(200, new BodyWriter(1))));
+
+        try (RawHttpClient client = fixture.connect()) {
+            client.send(GET).readHead();
+        }
+
+        await().untilAsserted(this::assertOnlyResponseWasAborted);
+    }
+
+    private void assertOnlyResponseWasAborted() {
+        var metrics = new MetricSnapshot(fixture.listener());
+        assertThat(metrics.get("patchbay_http_responses_aborted_total")).isEqualTo(1);
+        assertThat(metrics.get("patchbay_http_responses_total")).isZero();
+    }
+
+    /** Each client has a connection of its own, as browsers do, and does not read its download. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusesDownloadsBeforeTheirConnectionsFillTheBudget(boolean isHttp2) throws IOException {
+
+        var clients = new ArrayList<RawHttpClient>();
+        try (var small = ListenerFixture.withBudget("1MiB")) {
+            small.mount(
+                    "/s",
+                    request -> completed(HttpResponse.streamed(200, new SubmissionPublisher<>())));
+            do {
+                clients.add(small.connect());
+            } while (startDownload(clients.getLast(), isHttp2) && clients.size() < 100);
+
+            // The downloads have yet to fill their output buffers.
+            long outputBytes = 12 * 1024L * (clients.size() - 1);
+            assertThat(clients).hasSizeBetween(10, 99);
+            assertThat(small.loops().unauthenticatedBudget().used() + outputBytes)
+                    .isLessThan(1 << 20);
+            assertThat(
+                            new MetricSnapshot(small.listener())
+                                    .get("patchbay_http_responses_aborted_total"))
+                    .isZero();
+            try (RawHttpClient client = small.connect()) {
+                assertThat(client.send(GET.replace("GET", "POST")).readHead())
+                        .as("a request that has had its effect")
+                        .startsWith("HTTP/1.1 200 ");
+            }
+        } finally {
+            for (RawHttpClient client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    private static boolean startDownload(RawHttpClient client, boolean isHttp2) throws IOException {
+        if (!isHttp2) {
+            return client.send(GET).readHead().startsWith("HTTP/1.1 200 ");
+        }
+        String settings = "\0\0\0\4\0\0\0\0\0";
+        String headers = "\0\0\11\1\5\0\0\0\1" + "\202\206\4\2/s\1\1x";
+        client.send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + settings + headers);
+        while (true) {
+            int lengthAndType = ByteBuffer.wrap(client.read(9)).getInt();
+            byte[] payload = client.read(lengthAndType >> 8);
+            if ((byte) lengthAndType == 1) {
+                return payload[0] == (byte) 0x88; // status 200 in the static table of RFC 7541
+            }
+        }
     }
 
     @ParameterizedTest

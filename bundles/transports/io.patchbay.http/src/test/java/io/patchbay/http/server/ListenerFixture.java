@@ -22,7 +22,7 @@ import java.util.function.Function;
 public final class ListenerFixture implements AutoCloseable {
     static final Map<String, Object> PUBLIC = Map.of(HttpRoute.LISTENER, "public");
 
-    private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
+    private final EventLoops loops;
     private final HttpListener listener;
 
     static {
@@ -30,7 +30,19 @@ public final class ListenerFixture implements AutoCloseable {
     }
 
     public ListenerFixture(Object... settings) {
+        this(new EventLoops(Map.of("io.threads", 2)), settings);
+    }
+
+    private ListenerFixture(EventLoops loops, Object[] settings) {
+        this.loops = loops;
         listener = new HttpListener(loops, properties(settings));
+    }
+
+    /** Starts a listener whose unauthenticated clients share a budget of that size. */
+    static ListenerFixture withBudget(String size) {
+        return new ListenerFixture(
+                new EventLoops(Map.of("io.threads", 1, "unauthenticated.limit", size)),
+                new Object[0]);
     }
 
     /** Builds properties from alternating keys and values, with defaults for host and port. */
