@@ -14,6 +14,7 @@ import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.support.reload.DeclaredRecords;
 import io.patchbay.support.reload.FileOwnership;
 import io.patchbay.support.reload.FileReloader;
+import io.patchbay.support.spec.Declaration;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ final class ApiFileLoader implements FileReloader.Loader {
     private final Store store;
     private final FileOwnership ownership;
 
-    /** The APIs to compile although their records are unchanged. A rejected file keeps them. */
+    /** The APIs to compile even if their records do not change. A rejected file keeps them. */
     private final Set<String> editedSecrets = ConcurrentHashMap.newKeySet();
 
     ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, Store store) {
@@ -94,7 +95,7 @@ final class ApiFileLoader implements FileReloader.Loader {
         apis.specs.replaceAll(
                 (id, spec) -> registry.fileSecrets().declare(id, spec, apis.stored(id)));
         apis.validated.keySet().stream()
-                .filter(id -> Objects.equals(apis.specs.get(id), apis.stored(id)))
+                .filter(id -> Declaration.isUnresolved(apis.stored(id)))
                 .forEach(editedSecrets::add);
         try {
             ownership.declare(String.valueOf(file.getFileName()), apis);

@@ -1,7 +1,11 @@
 package io.patchbay.gateway.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.gateway.ActionRequest;
+import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.gateway.rest.action.UpstreamClients;
 import io.patchbay.json.Json;
 import io.patchbay.spi.store.Store;
@@ -10,18 +14,25 @@ import io.patchbay.testsupport.MemoryCluster;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 class ApiFileLoaderTest {
     private final MemoryCluster cluster = new MemoryCluster();
     private final Store a = cluster.addNode("a");
     private final ApiSpecRepository repository = new ApiSpecRepository(a);
     private ApiRegistry registry;
+    private ApiFileLoader loader;
+    private final RecordingAction action = new RecordingAction();
     @TempDir Path directory;
 
     private static Map<String, Object> api(String id, String name) {
@@ -30,23 +41,26 @@ class ApiFileLoaderTest {
                 "id", id, "name", name, "realm_uri", "shop", "versions", Map.of("1", version));
     }
 
-    /** Starts a node with a file. The APIs have no paths, so they need no request services. */
+    /** Starts a node with a file. The APIs get no requests, so they need no request services. */
     private FileOwnership start(Store store, Object... apis) throws Exception {
         var specs = new ApiSpecRepository(store);
         registry =
                 new ApiRegistry(
                         specs,
-                        Map::of,
+                        () -> Map.of(action.name(), action),
                         List::of,
                         null,
                         new UpstreamClients(null),
                         () -> 1,
                         realm -> false,
                         enabled -> {});
-        Path file = Files.write(directory.resolve("apis.json"), Json.write(List.of(apis)));
-        var loader = new ApiFileLoader(registry, specs, store);
-        loader.load(file);
+        loader = new ApiFileLoader(registry, specs, store);
+        load(apis);
         return loader.ownership();
+    }
+
+    private void load(Object... apis) throws Exception {
+        loader.load(Files.write(directory.resolve("apis.json"), Json.write(List.of(apis))));
     }
 
     private Object name(String id) {
@@ -113,6 +127,60 @@ class ApiFileLoaderTest {
         start(cluster.addNode("b"));
         registry.refresh();
         assertThat(registry.errors().get("shop")).contains("which this node lacks");
+        registry.close();
+    }
+
+    /** Records the fields with which it is compiled. */
+    private static final class RecordingAction implements GatewayActionHandler {
+        final List<String> compiled = new ArrayList<>();
+
+        @Override
+        public String name() {
+            return "recording";
+        }
+
+        @Override
+        public Map<String, Object> defaults() {
+            return Map.of("data", "");
+        }
+
+        @Override
+        public Map<String, String> validate(Map<String, ?> constants, Set<String> dynamicFields) {
+            compiled.add(constants.toString());
+            return Map.of();
+        }
+
+        @Override
+        public CompletionStage<ActionResult> perform(ActionRequest request) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /** All of these APIs have the same path. */
+    private static Map<String, Object> recordingApi(String id, String secret) {
+        var data = Map.of("type", "forward", "secret_headers", Map.of("a", secret));
+        var get = Map.of("action", Map.of("type", "recording", "data", data));
+        var version = Map.of("base_path", "/v1", "paths", Map.of("/x", Map.of("get", get)));
+        return Map.of("id", id, "realm_uri", "shop", "versions", Map.of("1", version));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void appliesSecretThatWasEditedInARejectedFile(boolean isManaged) throws Exception {
+        start(a, recordingApi("shop", "hunter1"));
+        if (isManaged) {
+            var managed = new HashMap<>(repository.get("shop").orElseThrow().spec());
+            managed.put("name", "managed");
+            repository.put("shop", managed, "admin");
+            registry.refresh();
+        }
+        assertThatThrownBy(() -> load(recordingApi("shop", "hunter2"), recordingApi("twin", "x")))
+                .hasMessageContaining("conflicts");
+        action.compiled.clear();
+
+        load(recordingApi("shop", "hunter2"));
+
+        assertThat(action.compiled).last().asString().contains("hunter2");
         registry.close();
     }
 
