@@ -18,6 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -34,6 +37,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 
@@ -372,6 +376,63 @@ class GatewayIT implements GatewayForwardingCases {
             assertThat(get("/guarded/missing").statusCode()).isEqualTo(501);
         }
         assertThat(get("/guarded/tools").statusCode()).isEqualTo(204);
+    }
+
+    @Test
+    void closesCircuitDuringLongProbeAndCountsItsCutOff() throws Exception {
+        try (var server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            String spec =
+                    """
+                {"id": "probed", "realm_uri": "realm1",
+                  "defaults": {"circuit_breaker": {"failures": 1, "pause_ms": 500}},
+                  "versions": {"1": {"base_path": "/probed", "paths": {"/x": {"get": {"action":
+                    {"type": "forward", "host": ["http://127.0.0.1:1", "UPSTREAM"]}}}}}}}
+                """;
+            String url = "http://127.0.0.1:" + server.getLocalPort();
+            admin.sendOk(
+                    "POST",
+                    "/api_specs",
+                    Json.read(spec.replace("UPSTREAM", url).getBytes(StandardCharsets.UTF_8)));
+            HttpRequest download = request("/probed/x").header("x-request-id", "probed").build();
+            var sockets = new CopyOnWriteArrayList<Socket>();
+            Thread.startVirtualThread(() -> failOnceAndThenStall(server, sockets));
+
+            assertThat(http.send(download, BodyHandlers.discarding()).statusCode()).isEqualTo(500);
+            assertThat(router.awaitLog("Upstream request failed", "probed"))
+                    .contains("upstream=\"" + url + "\"", "returned this status");
+            RouterProcess.eventually()
+                    .until(
+                            () ->
+                                    http.send(download, BodyHandlers.ofInputStream()).statusCode()
+                                            == 200);
+            for (int i = 0; i < 3; i++) {
+                assertThat(http.send(download, BodyHandlers.ofInputStream()).statusCode())
+                        .isEqualTo(200);
+            }
+
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+            String counter = "patchbay_gateway_responses_total\\{api=\"probed\",status=\"%s\"}";
+            RouterProcess.eventually()
+                    .until(() -> router.metric(counter.formatted("aborted")) == 4);
+            assertThat(router.metric(counter.formatted("2xx"))).isZero();
+        }
+    }
+
+    private static void failOnceAndThenStall(ServerSocket server, List<Socket> sockets) {
+        String response = "HTTP/1.1 500 Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n";
+        try {
+            while (true) {
+                Socket socket = server.accept();
+                sockets.add(socket);
+                socket.getInputStream().read();
+                socket.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
+                response = "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf";
+            }
+        } catch (IOException e) {
+            // The test has ended.
+        }
     }
 
     @Test

@@ -197,7 +197,10 @@ class ObservabilityIT {
         assertThat(response.body()).doesNotContain("Exception");
         assertThat(n1.awaitLog("Upstream request failed", "incident-1"))
                 .contains(
-                        "api=\"shop\"", "route=\"/broken\"", "address=\"127.0.0.1\"", "Exception");
+                        "api=\"shop\"",
+                        "route=\"/broken\"",
+                        "address=\"127.0.0.1\"",
+                        "the server closed the connection");
     }
 
     @Test

@@ -90,6 +90,9 @@ final class HttpServiceInvoker implements AutoCloseable {
     private final Semaphore permits;
     private final RateLimitedLog failureLog = new RateLimitedLog(LOG);
 
+    /** Outlasts the problem, which ends when there are no more requests. */
+    private volatile @Nullable String latestError;
+
     HttpServiceInvoker(Outbound outbound, String name, ServiceDefinition definition) {
         String label = "HTTP service " + name;
         ConnectionSettings connection = definition.connection();
@@ -110,7 +113,7 @@ final class HttpServiceInvoker implements AutoCloseable {
 
     /** Returns why the latest request failed, if it did. */
     Optional<String> error() {
-        return problems.message(ProblemKind.HTTP_SERVICE_FAILING, name);
+        return Optional.ofNullable(latestError);
     }
 
     @Override
@@ -309,14 +312,11 @@ final class HttpServiceInvoker implements AutoCloseable {
             if (TRANSIENT_STATUSES.contains(status) && mayRetry()) {
                 return retry();
             }
-            if (TRANSIENT_STATUSES.contains(status)) {
-                problems.reportFailure(
-                        ProblemKind.HTTP_SERVICE_FAILING, name, "HTTP status " + status);
-            } else {
-                problems.clear(ProblemKind.HTTP_SERVICE_FAILING, name);
-            }
             if (status >= 500) {
-                logFailure("HTTP status " + status);
+                reportFailure("HTTP status " + status);
+            } else {
+                latestError = null;
+                problems.clear(ProblemKind.HTTP_SERVICE_FAILING, name);
             }
             return toResult(response);
         }
@@ -329,8 +329,7 @@ final class HttpServiceInvoker implements AutoCloseable {
             if (CONNECTION_FAILURES.contains(cause.reason()) && mayRetry()) {
                 return retry();
             }
-            problems.reportFailure(ProblemKind.HTTP_SERVICE_FAILING, name, cause.getMessage());
-            logFailure(cause.getMessage());
+            reportFailure(cause.getMessage());
             return CompletableFuture.failedStage(toWampException(cause));
         }
 
@@ -382,7 +381,9 @@ final class HttpServiceInvoker implements AutoCloseable {
         }
 
         /** Omits the request's URI, which may contain arguments and credentials. */
-        private void logFailure(String reason) {
+        private void reportFailure(String reason) {
+            latestError = reason;
+            problems.reportFailure(ProblemKind.HTTP_SERVICE_FAILING, name, reason);
             failureLog.warn(
                     procedure.uri(),
                     reason,
@@ -485,6 +486,10 @@ final class HttpServiceInvoker implements AutoCloseable {
                     failure(WampError.UNAVAILABLE, "the router has no credentials for the service");
             case OVERLOADED ->
                     failure(WampError.UNAVAILABLE, "too many requests wait for the service");
+            case CLOSED ->
+                    failure(
+                            BAD_GATEWAY,
+                            "the service closed the connection before its response was complete");
             case TOO_LARGE ->
                     failure(
                             BAD_GATEWAY,

@@ -52,6 +52,8 @@ class HttpServiceInvokerTest {
     private static final String STALLED_RESPONSE =
             "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf";
 
+    private static final String CUT_OFF_RESPONSE = STALLED_RESPONSE + "!";
+
     private final List<HttpServiceInvoker> invokers = new ArrayList<>();
     private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<Socket> closedByClient = new LinkedBlockingQueue<>();
@@ -99,6 +101,9 @@ class HttpServiceInvokerTest {
                     requests.add(head.toString());
                     head.setLength(0);
                     client.getOutputStream().write(response.getBytes(ISO_8859_1));
+                    if (response.equals(CUT_OFF_RESPONSE)) {
+                        client.shutdownOutput();
+                    }
                 }
             }
         } catch (IOException e) {
@@ -160,6 +165,27 @@ class HttpServiceInvokerTest {
         call(procedure, Map.of());
 
         assertThat(requests).hasSize(3).last().asString().contains("Bearer abc");
+    }
+
+    @Test
+    void showsServerErrorUntilTheNextSuccess() {
+        CallHandler procedure = procedure(Map.of());
+        response = "HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n";
+        callExpectingFailure(procedure, Map.of());
+        assertThat(invokers.getLast().error()).hasValue("HTTP status 500");
+
+        response = COMPLETE_RESPONSE;
+        call(procedure, Map.of());
+        assertThat(invokers.getLast().error()).isEmpty();
+    }
+
+    @Test
+    void reportsCloseWithinTheBody() {
+        response = CUT_OFF_RESPONSE;
+
+        WampException failure = callExpectingFailure(procedure(Map.of("retries", 0)), Map.of());
+
+        assertThat(failure.text()).contains("closed the connection");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.api.session.WampException;
+import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.ResponseObserver;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiVersion;
@@ -20,23 +21,44 @@ import io.patchbay.wamp.format.DecodeLimitException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /** Runs the action of one request behind its circuit breaker, and logs upstream failures. */
-record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, String requestId) {
+final class ActionRunner {
     private static final RateLimitedLog UPSTREAM_LOG =
             new RateLimitedLog(LoggerFactory.getLogger(ActionRunner.class));
+
+    private final ApiOperation operation;
+    private final CircuitBreakerRegistry breakers;
+    private final String requestId;
+
+    /** The server of the last attempt, which is one of several that a forward action names. */
+    private volatile @Nullable String server;
+
+    ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, String requestId) {
+        this.operation = operation;
+        this.breakers = breakers;
+        this.requestId = requestId;
+    }
 
     CompletionStage<ActionResult> run(ActionRequest request) {
         return operation
                 .trafficPolicy()
                 .breaker()
                 .map(limit -> runWithCircuitBreaker(request, limit))
-                .orElseGet(() -> handler().perform(request))
-                .whenComplete((result, failure) -> logIfServerError(request, result));
+                .orElseGet(() -> perform(request));
+    }
+
+    private CompletionStage<ActionResult> perform(ActionRequest request) {
+        CompletionStage<ActionResult> pending =
+                handler() instanceof ForwardAction forward
+                        ? forward.perform(request, origin -> server = origin)
+                        : handler().perform(request);
+        return pending.whenComplete((result, failure) -> logIfServerError(request, result));
     }
 
     private GatewayActionHandler handler() {
@@ -57,6 +79,7 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
                         : version.realm() + " " + handler().name() + " " + upstream;
         if (!breakers.allowRequest(key, limit)) {
             String message = "circuit breaker is open after upstream failures; retry later";
+            logIfServerError(request, 503, "the circuit breaker is open");
             return completedStage(
                     new ActionResult.DirectResponse(TrafficFilter.unavailable(message)));
         }
@@ -68,8 +91,7 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
                         breakers.recordResult(key, isFailure);
                     }
                 };
-        return handler()
-                .perform(request)
+        return perform(request)
                 .whenComplete(
                         (result, failure) -> {
                             if (!(result instanceof ActionResult.DirectResponse)) {
@@ -83,16 +105,17 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
                 .thenApply(
                         result ->
                                 result instanceof ActionResult.DirectResponse direct
-                                        ? observe(direct.response(), record)
+                                        ? observe(key, direct.response(), record)
                                         : result);
     }
 
-    private static ActionResult observe(
-            HttpResponse response, BiConsumer<Boolean, @Nullable Throwable> record) {
+    private ActionResult observe(
+            String key, HttpResponse response, BiConsumer<Boolean, @Nullable Throwable> record) {
         if (response.status() >= 500) {
             record.accept(true, null);
             return new ActionResult.DirectResponse(response);
         }
+        breakers.recordResponseHead(key);
         return new ActionResult.DirectResponse(
                 ResponseObserver.observe(response, cause -> record.accept(cause != null, cause)));
     }
@@ -119,12 +142,16 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
     private void logIfServerError(ActionRequest request, @Nullable ActionResult result) {
         if (result instanceof ActionResult.Failed failed) {
             ActionError error = error(failed);
-            Object detail = failed.cause() == null ? error.message() : failed.cause();
+            Object detail =
+                    switch (failed.cause()) {
+                        case null -> error.message();
+                        case IOException it when it.getMessage() != null -> it.getMessage();
+                        default -> error.message() + ": " + failed.cause();
+                    };
             logIfServerError(request, error.status(), error.uri() + ": " + detail);
         } else if (result instanceof ActionResult.DirectResponse direct) {
-            String reason =
-                    "the upstream server returned this status, or its circuit breaker is open";
-            logIfServerError(request, direct.response().status(), reason);
+            logIfServerError(
+                    request, direct.response().status(), "the upstream returned this status");
         }
     }
 
@@ -144,7 +171,7 @@ record ActionRunner(ApiOperation operation, CircuitBreakerRegistry breakers, Str
                 "route",
                 operation.resource().path(),
                 "upstream",
-                handler().upstream(request.action()),
+                server == null ? handler().upstream(request.action()) : server,
                 "status",
                 status,
                 "realm",

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.http.HttpExchange;
+import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.gateway.rest.spec.ApiOperation;
 import io.patchbay.gateway.rest.spec.ApiResource;
@@ -28,6 +30,7 @@ final class GatewayMetrics {
 
     private static final class ApiCounters {
         private final LongAdder[] responses = new LongAdder[STATUS_CLASSES];
+        private final LongAdder aborted = new LongAdder();
 
         ApiCounters() {
             Arrays.setAll(responses, index -> new LongAdder());
@@ -38,8 +41,17 @@ final class GatewayMetrics {
         return countersByApi.computeIfAbsent(api, key -> new ApiCounters());
     }
 
-    void recordResponse(String api, int status) {
-        countersFor(api).responses[Math.min(status / 100, STATUS_CLASSES - 1)].increment();
+    /**
+     * Counts a response when it has ended. An event stream normally ends when the client leaves.
+     */
+    void recordResponse(String api, HttpResponse response, HttpExchange exchange) {
+        ApiCounters counters = countersFor(api);
+        LongAdder sent = counters.responses[Math.min(response.status() / 100, STATUS_CLASSES - 1)];
+        if (response.stream().isPresent() && response.isEventStream()) {
+            sent.increment();
+        } else {
+            exchange.onEnd(() -> (exchange.isAborted() ? counters.aborted : sent).increment());
+        }
     }
 
     void recordDuration(ApiOperation operation, int status, long nanos) {
@@ -62,12 +74,19 @@ final class GatewayMetrics {
 
     private static void collect(Sink sink, String api, ApiCounters counters) {
         for (int i = 2; i < STATUS_CLASSES; i++) {
-            String[] labels = {"api", api, "status", i + "xx"};
-            sink.counter(
-                    "patchbay_gateway_responses_total",
-                    "Gateway responses by API and status class",
-                    counters.responses[i].doubleValue(),
-                    labels);
+            collect(sink, api, i + "xx", counters.responses[i]);
         }
+        collect(sink, api, "aborted", counters.aborted);
+    }
+
+    private static void collect(Sink sink, String api, String status, LongAdder count) {
+        sink.counter(
+                "patchbay_gateway_responses_total",
+                "Gateway responses by API and status class, or `aborted` if the client did not get all of it",
+                count.doubleValue(),
+                "api",
+                api,
+                "status",
+                status);
     }
 }

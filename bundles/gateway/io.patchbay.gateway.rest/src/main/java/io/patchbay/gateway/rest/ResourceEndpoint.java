@@ -189,7 +189,7 @@ final class ResourceEndpoint implements PathEndpoint {
     /** Counts the response and adds the deprecation, configured and CORS headers. */
     private HttpResponse finishResponse(
             HttpResponse response, RequestPolicy policy, HttpRequest head) {
-        services.metrics().recordResponse(api, response.status());
+        services.metrics().recordResponse(api, response, head.exchange());
         HttpResponse decorated =
                 resource.cors().isPresent() ? withoutCorsGrant(response) : response;
         if (resource.version().isDeprecated()) {

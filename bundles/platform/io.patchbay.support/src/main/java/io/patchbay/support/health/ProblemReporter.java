@@ -15,8 +15,7 @@ import java.util.function.LongSupplier;
  * when it stops. It does not log. Thread-safe, and never blocks.
  *
  * <p>Whatever depends on something outside the router follows one rule: it calls {@link
- * #reportFailure} when an attempt fails and {@link #clear} when one succeeds, and shows the {@link
- * #message} as its state.
+ * #reportFailure} when an attempt fails and {@link #clear} when one succeeds.
  *
  * <p>Each subject takes memory, so clients must not control them. Neither subjects nor messages may
  * contain secrets.

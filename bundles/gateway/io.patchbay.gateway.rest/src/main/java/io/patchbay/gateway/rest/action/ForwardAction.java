@@ -28,6 +28,7 @@ import io.patchbay.wamp.format.LetterCase;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -46,6 +47,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * The {@code forward} action, which proxies a request to one of several upstream HTTP servers.
@@ -59,6 +61,9 @@ public final class ForwardAction implements GatewayActionHandler {
 
     /** The statuses with which a server says that it cannot serve requests at present. */
     private static final Set<Integer> UNAVAILABLE_STATUSES = Set.of(502, 503, 504);
+
+    /** The TLS engine of a paused upstream connection, and its records that exceed one read. */
+    private static final int TLS_DOWNLOAD_BYTES = 48 * 1024;
 
     private static final int MAX_RESPONSE_BYTES = 25_000_000;
     private static final int MAX_POOLS = 1_000;
@@ -165,8 +170,14 @@ public final class ForwardAction implements GatewayActionHandler {
 
     @Override
     public CompletionStage<ActionResult> perform(ActionRequest request) {
+        return perform(request, origin -> {});
+    }
+
+    /** Performs the action, and passes the origin of the server of each attempt to a listener. */
+    public CompletionStage<ActionResult> perform(
+            ActionRequest request, Consumer<String> onAttempt) {
         try {
-            return new ForwardedRequest(request).send();
+            return new ForwardedRequest(request, onAttempt).send();
         } catch (IllegalArgumentException e) {
             String message =
                     "cannot forward the request: the upstream request is invalid or not allowed";
@@ -203,6 +214,7 @@ public final class ForwardAction implements GatewayActionHandler {
     private final class ForwardedRequest {
         private final Map<String, Object> action;
         private final ActionRequest request;
+        private final Consumer<String> onAttempt;
         private final HttpExchange exchange;
         private final UpstreamPool pool;
         private final Map<String, List<String>> headers;
@@ -213,7 +225,8 @@ public final class ForwardAction implements GatewayActionHandler {
 
         private volatile boolean isAborted;
 
-        ForwardedRequest(ActionRequest request) {
+        ForwardedRequest(ActionRequest request, Consumer<String> onAttempt) {
+            this.onAttempt = onAttempt;
             this.request = request;
             this.exchange = request.http().exchange();
             this.action = request.action();
@@ -289,6 +302,7 @@ public final class ForwardAction implements GatewayActionHandler {
                 tried.add(server);
             }
             ClientRequest sent = requestTo(server);
+            onAttempt.accept(server.origin);
 
             var client =
                     (UpstreamClients.Key)
@@ -317,7 +331,11 @@ public final class ForwardAction implements GatewayActionHandler {
                     return send();
                 }
             }
-            return completedStage(upstreamFailure(failure, "upstream server is unreachable"));
+            String message =
+                    cause.reason() == Reason.CLOSED
+                            ? "upstream server closed the connection without a response"
+                            : "upstream server is unreachable";
+            return completedStage(upstreamFailure(failure, message));
         }
 
         /** Returns whether the server is at fault, and is therefore avoided. */
@@ -369,7 +387,12 @@ public final class ForwardAction implements GatewayActionHandler {
                 if (takeRetry(sent.isRetryable())) {
                     return aggregateBody(response).handle((a, b) -> a).thenCompose(a -> send());
                 }
-            } else if (status == 101 || (status >= 200 && status <= 599)) {
+            } else if (status >= 500 && status <= 599) {
+                // Not avoided, because the cause may be the request, which would fail on any
+                // server.
+                pool.report(server, false);
+                health.reportFailure(server.origin, "HTTP status " + status);
+            } else if (status == 101 || (status >= 200 && status < 500)) {
                 response = ResponseObserver.observe(head, failure -> onEnd(server, failure));
             }
             if (UpgradedConnection.of(response).isPresent()) {
@@ -380,6 +403,9 @@ public final class ForwardAction implements GatewayActionHandler {
                 String message = "upstream server returned an invalid HTTP status";
                 reportFailure(server, message);
                 return completedStage(failed(502, BAD_GATEWAY, message));
+            }
+            if (server.origin.startsWith("https:") && !response.isEventStream()) {
+                exchange.reserveMemory(TLS_DOWNLOAD_BYTES); // the listener handles a refusal
             }
             HttpResponse rewritten = withPublicUrls(response, sent);
             return request.hasResponseTemplate()
@@ -490,6 +516,10 @@ public final class ForwardAction implements GatewayActionHandler {
                         : decodeBody(body, String.valueOf(headers.get("content-type")), budget));
         view.put("uri", headers.getOrDefault("location", ""));
         view.put("error_uri", BAD_GATEWAY);
+        if (response.status() >= 500) {
+            return new ActionResult.Failed(
+                    view, new IOException("the upstream returned this status"));
+        }
         return response.status() < 400
                 ? new ActionResult.Succeeded(view)
                 : new ActionResult.Failed(view);

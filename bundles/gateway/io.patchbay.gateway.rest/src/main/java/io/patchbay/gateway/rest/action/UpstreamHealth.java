@@ -15,45 +15,51 @@ public final class UpstreamHealth implements AutoCloseable {
     private static final ProblemKind KIND = ProblemKind.UPSTREAM_FAILING;
 
     private final ProblemReporter problems = new ProblemReporter();
-    private final Map<String, Boolean> isUpByOrigin = new ConcurrentHashMap<>();
+    private final Map<String, Outcome> outcomes = new ConcurrentHashMap<>();
+
+    /** Outlasts the problem, which ends when there are no more requests. */
+    private record Outcome(String state, String error) {
+        static final Outcome UNKNOWN = new Outcome("unknown", "");
+        static final Outcome UP = new Outcome("up", "");
+    }
 
     /** Tracks these servers, and forgets all others. */
     void retain(Set<String> origins) {
-        for (String origin : isUpByOrigin.keySet()) {
+        for (String origin : outcomes.keySet()) {
             if (!origins.contains(origin)) {
-                isUpByOrigin.remove(origin);
+                outcomes.remove(origin);
                 problems.clear(KIND, origin);
             }
         }
-        origins.forEach(origin -> isUpByOrigin.putIfAbsent(origin, false));
+        origins.forEach(origin -> outcomes.putIfAbsent(origin, Outcome.UNKNOWN));
     }
 
     void reportSuccess(String origin) {
-        if (!isUpByOrigin.getOrDefault(origin, true)) {
-            isUpByOrigin.computeIfPresent(
+        if (!outcomes.getOrDefault(origin, Outcome.UP).equals(Outcome.UP)) {
+            outcomes.computeIfPresent(
                     origin,
-                    (key, wasUp) -> {
+                    (key, previous) -> {
                         problems.clear(KIND, origin);
-                        return true;
+                        return Outcome.UP;
                     });
         }
     }
 
     void reportFailure(String origin, String reason) {
-        isUpByOrigin.computeIfPresent(
+        outcomes.computeIfPresent(
                 origin,
-                (key, wasUp) -> {
+                (key, previous) -> {
                     problems.reportFailure(KIND, origin, reason);
-                    return false;
+                    return new Outcome("failing", reason);
                 });
     }
 
     /** Returns the status of a server for the management API. */
     public Map<String, Object> status(String origin) {
-        String state = isUpByOrigin.getOrDefault(origin, false) ? "up" : "unknown";
-        return problems.message(KIND, origin)
-                .map(it -> Map.<String, Object>of("url", origin, "state", "failing", "error", it))
-                .orElse(Map.of("url", origin, "state", state));
+        Outcome latest = outcomes.getOrDefault(origin, Outcome.UNKNOWN);
+        return latest.error.isEmpty()
+                ? Map.of("url", origin, "state", latest.state)
+                : Map.of("url", origin, "state", latest.state, "error", latest.error);
     }
 
     @Override

@@ -32,6 +32,7 @@ public final class CircuitBreakerRegistry {
     private static final class FailureState {
         private long consecutiveFailures;
         private long cooldownStartNanos;
+        private boolean isResponding;
     }
 
     public CircuitBreakerRegistry(LongSupplier clock) {
@@ -41,7 +42,9 @@ public final class CircuitBreakerRegistry {
     /** Returns whether a request may proceed. Report its result with {@link #recordResult}. */
     public synchronized boolean allowRequest(String upstream, Policy policy) {
         FailureState state = failuresByUpstream.getIfPresent(upstream);
-        if (state == null || state.consecutiveFailures < policy.failureThreshold()) {
+        if (state == null
+                || state.isResponding
+                || state.consecutiveFailures < policy.failureThreshold()) {
             return true;
         }
         long now = clock.getAsLong();
@@ -52,6 +55,17 @@ public final class CircuitBreakerRegistry {
         return true;
     }
 
+    /**
+     * Closes the circuit because a response has begun, whose body may take any time. The failures
+     * still count until its result is recorded.
+     */
+    public synchronized void recordResponseHead(String upstream) {
+        FailureState state = failuresByUpstream.getIfPresent(upstream);
+        if (state != null) {
+            state.isResponding = true;
+        }
+    }
+
     /** Records the result of a request. At most 1,000 failing upstreams are tracked. */
     public synchronized void recordResult(String upstream, boolean isFailure) {
         if (!isFailure) {
@@ -60,6 +74,7 @@ public final class CircuitBreakerRegistry {
         }
         FailureState state = failuresByUpstream.get(upstream, key -> new FailureState());
         state.consecutiveFailures++;
+        state.isResponding = false;
         state.cooldownStartNanos = clock.getAsLong();
     }
 }

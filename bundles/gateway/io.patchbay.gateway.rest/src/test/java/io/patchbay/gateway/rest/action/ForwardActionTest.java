@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
@@ -49,8 +50,9 @@ class ForwardActionTest {
 
     private final Map<String, Object> fields = new HashMap<>();
     private final Map<String, OutboundException> failures = new HashMap<>();
+    private final UpstreamHealth health = new UpstreamHealth();
     private final ForwardAction forward =
-            new ForwardAction(List.of(), new UpstreamHealth(), (key, it) -> respond(it));
+            new ForwardAction(List.of(), health, (key, it) -> respond(it));
     private int status;
 
     private CompletableFuture<HttpResponse> respond(ClientRequest request) {
@@ -70,6 +72,7 @@ class ForwardActionTest {
     /** An exchange that can simulate a client disconnect. */
     private static final class AbortableExchange implements HttpExchange {
         private final List<Runnable> abortCallbacks = new ArrayList<>();
+        private long reservedBytes;
 
         @Override
         public Flow.Publisher<ByteBuffer> body() {
@@ -87,6 +90,7 @@ class ForwardActionTest {
 
         @Override
         public boolean reserveMemory(long bytes) {
+            reservedBytes += bytes;
             return true;
         }
     }
@@ -170,6 +174,29 @@ class ForwardActionTest {
         assertThat(first.error()).containsEntry("status_code", 502L);
         assertThat(first.error().toString()).doesNotContain("a:80");
         assertThat(contactedHosts()).containsExactly("a", "b", "a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, up", "404, up", "500, failing", "503, failing"})
+    void showsServerAsFailingAfterAnyServerError(int status, String state) {
+        try (health) {
+            health.retain(Set.of("http://up"));
+            body.close();
+
+            forward(status, true, 60_000).join();
+
+            assertThat(health.status("http://up")).containsEntry("state", state);
+        }
+    }
+
+    @Test
+    void chargesDownloadForItsTlsConnection() {
+        forward(200, false, 60_000).join();
+        assertThat(client.reservedBytes).isZero();
+
+        fields.put("host", "https://up");
+        forward(200, false, 60_000).join();
+        assertThat(client.reservedBytes).isPositive();
     }
 
     @Test

@@ -136,4 +136,18 @@ class TrafficLimitsTest {
                 .filteredOn(i -> !breakers.allowRequest("procedure " + i, limit))
                 .hasSize(1_000);
     }
+
+    @Test
+    void closesCircuitWhileProbeIsDownloadedAndReopensItIfThatFails() {
+        var breakers = new CircuitBreakerRegistry(() -> now);
+        var limit = new CircuitBreakerRegistry.Policy(2, Duration.ofHours(1));
+        breakers.recordResult("a", true);
+        breakers.recordResult("a", true);
+
+        breakers.recordResponseHead("a");
+        assertThat(breakers.allowRequest("a", limit)).isTrue();
+
+        breakers.recordResult("a", true);
+        assertThat(breakers.allowRequest("a", limit)).isFalse();
+    }
 }
