@@ -182,6 +182,11 @@ final class FaultCheck {
     private void assertOnlyExpectedDeadLetters(List<Message> dead) {
         assertThat(dead)
                 .filteredOn(message -> !message.affected())
+                // A skip takes whatever is being retried. After the restart, that can be the repeat
+                // of a
+                // delivered message that has arrived before its callee.
+                .filteredOn(
+                        message -> cell.outcome() != Outcome.SKIP || route.deliveries(message) == 0)
                 .as("healthy messages among the dead letters")
                 .isEmpty();
         if (cell.outcome() == Outcome.WAIT || cell.outcome() == Outcome.BLOCK) {
