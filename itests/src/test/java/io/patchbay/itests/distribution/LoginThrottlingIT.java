@@ -16,6 +16,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,13 +114,21 @@ class LoginThrottlingIT {
                                         assertThat(router.metric(THROTTLED))
                                                 .as("%s: %s", path.getKey(), response)
                                                 .isGreaterThan(before);
+                                        if (response instanceof HttpResponse<?> answer) {
+                                            assertThat(answer.statusCode())
+                                                    .as(path.getKey())
+                                                    .isEqualTo(429);
+                                            assertThat(answer.headers().allValues("retry-after"))
+                                                    .as(path.getKey())
+                                                    .containsExactly("60");
+                                        }
                                     });
                 }
             }
         }
     }
 
-    private static String post(HttpClient http, String uri, String basic, String form)
+    private static HttpResponse<String> post(HttpClient http, String uri, String basic, String form)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(uri)).POST(BodyPublishers.ofString(form));
@@ -131,6 +140,6 @@ class LoginThrottlingIT {
                     "authorization",
                     "Basic " + Base64.getEncoder().encodeToString(basic.getBytes(UTF_8)));
         }
-        return http.send(request.build(), BodyHandlers.ofString()).body();
+        return http.send(request.build(), BodyHandlers.ofString());
     }
 }

@@ -3,6 +3,7 @@ package io.patchbay.mcp;
 import io.modelcontextprotocol.spec.McpSchema;
 import io.modelcontextprotocol.spec.McpSchema.ErrorCodes;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -34,6 +35,9 @@ final class HttpRejection extends RuntimeException {
     /** Translates the ABORT of a login, without telling why a token is invalid. */
     static HttpRejection ofLogin(WampException abort) {
         Uri reason = abort.error();
+        if (reason.equals(ManagementError.TOO_MANY_REQUESTS)) {
+            return new HttpRejection(429, abort.text());
+        }
         if (reason.equals(WampException.QUOTA_EXCEEDED)) {
             return new HttpRejection(429, "a quota of the realm is exceeded");
         }

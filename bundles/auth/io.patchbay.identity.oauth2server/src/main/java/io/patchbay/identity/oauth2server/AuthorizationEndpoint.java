@@ -134,6 +134,9 @@ record AuthorizationEndpoint(
         if (cause instanceof InvalidScopeException) {
             return redirect.withError(OAuthException.invalidScope());
         }
+        if (cause instanceof OAuthException refusal && refusal.isThrottled()) {
+            return LoginForm.throttled(fields);
+        }
         if (!(cause instanceof OAuthException)) {
             PluginGuard.logFailure(
                     LOG,

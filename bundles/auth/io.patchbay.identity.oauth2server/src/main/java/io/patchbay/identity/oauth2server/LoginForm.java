@@ -2,6 +2,7 @@ package io.patchbay.identity.oauth2server;
 
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
+import io.patchbay.support.http.ProblemException;
 
 import java.util.List;
 
@@ -45,6 +46,11 @@ final class LoginForm {
     /** Returns the form after a failed login. */
     static HttpResponse retry(Fields fields) {
         return page(401, form(fields, "<p role=\"alert\">Login failed. Try again.</p>"));
+    }
+
+    static HttpResponse throttled(Fields fields) {
+        String notice = "<p role=\"alert\">Too many logins have failed. Try again in a minute.</p>";
+        return ProblemException.withLoginDelay(page(429, form(fields, notice)));
     }
 
     /** Returns the error page for an invalid authorization request. */

@@ -1,6 +1,7 @@
 package io.patchbay.identity.oauth2server;
 
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.support.http.ProblemException;
 
 import java.util.Map;
 
@@ -44,6 +45,14 @@ final class OAuthException extends RuntimeException {
         return new OAuthException(503, "temporarily_unavailable", "try again later");
     }
 
+    static OAuthException throttled(String description) {
+        return new OAuthException(429, "temporarily_unavailable", description);
+    }
+
+    boolean isThrottled() {
+        return status == 429;
+    }
+
     String error() {
         return error;
     }
@@ -55,6 +64,9 @@ final class OAuthException extends RuntimeException {
     HttpResponse response() {
         Map<String, Object> body = Map.of("error", error, "error_description", description);
         HttpResponse response = OAuthHttpMessages.noStoreJson(status, body);
+        if (isThrottled()) {
+            return ProblemException.withLoginDelay(response);
+        }
         return status == 401
                 ? response.withHeader("www-authenticate", "Basic realm=\"oauth2\"")
                 : response;

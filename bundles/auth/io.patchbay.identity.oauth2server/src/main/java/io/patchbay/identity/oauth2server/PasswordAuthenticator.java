@@ -1,6 +1,7 @@
 package io.patchbay.identity.oauth2server;
 
 import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -78,6 +79,10 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
     }
 
     private static OAuthException toOAuthException(Throwable failure, OAuthException rejection) {
+        if (WampException.unwrap(failure) instanceof WampException refusal
+                && refusal.error().equals(ManagementError.TOO_MANY_REQUESTS)) {
+            return OAuthException.throttled(refusal.text());
+        }
         boolean isRejected =
                 WampException.unwrap(failure) instanceof WampException abort
                         && !abort.error().equals(WampError.UNAVAILABLE)

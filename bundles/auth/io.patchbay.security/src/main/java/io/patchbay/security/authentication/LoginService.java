@@ -10,11 +10,11 @@ import io.patchbay.security.password.FairExecutor;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.realm.LoginAttemptFactory;
 import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.spi.realm.LoginAttempt;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** Starts and throttles login attempts for all realms. Thread-safe. */
@@ -47,13 +47,12 @@ public final class LoginService implements LoginAttemptFactory {
                     int maxFailuresPerAuthid) {
         public static final ThrottleSettings DEFAULT = new ThrottleSettings(20, 5);
 
-        private static final Duration MAX_DELAY = Duration.ofMinutes(1);
-
         /** The number of addresses, and of authids, to track. One of each takes up to 400 bytes. */
         static final int MAX_ENTRIES = 50_000;
 
         BackoffThrottle newThrottle(int threshold, LongSupplier nanoTime) {
-            return new BackoffThrottle(threshold, MAX_DELAY, MAX_ENTRIES, nanoTime);
+            return new BackoffThrottle(
+                    threshold, JoinDecision.MAX_THROTTLE_DELAY, MAX_ENTRIES, nanoTime);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.rest.spec.ErrorStatusMapping;
 import io.patchbay.wamp.WampError;
@@ -45,6 +46,17 @@ record ActionError(String uri, int status, String message) {
         return fields.get("args") instanceof List<?> args && !args.isEmpty()
                 ? Optional.of(String.valueOf(args.getFirst()))
                 : Optional.empty();
+    }
+
+    /** Returns whether the callee threw an exception, whose text is meant for the log only. */
+    static boolean isCrash(String uri) {
+        return "wamp.error.runtime_error".equals(uri)
+                || "wamp.error.invocation_exception".equals(uri);
+    }
+
+    HttpResponse toResponse() {
+        return GatewayException.response(
+                status, uri, isCrash(uri) ? "internal server error" : message);
     }
 
     /**

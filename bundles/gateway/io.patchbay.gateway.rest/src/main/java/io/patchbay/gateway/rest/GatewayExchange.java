@@ -8,6 +8,7 @@ import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.rest.spec.ApiOperation;
@@ -251,7 +252,7 @@ final class GatewayExchange {
             } else {
                 Object error =
                         result instanceof ActionResult.Failed failed
-                                ? failed.error()
+                                ? errorEvent(failed.error())
                                 : errorEvent(failure);
                 writeError(stream, error);
             }
@@ -275,6 +276,11 @@ final class GatewayExchange {
         try (DecodeBudget budget = templates.openOutputBudget()) {
             stream.write("error", error, budget);
         }
+    }
+
+    private static Map<String, Object> errorEvent(Map<String, Object> error) {
+        String uri = String.valueOf(error.get("error_uri"));
+        return ActionError.isCrash(uri) ? Map.of("error_uri", uri) : error;
     }
 
     private static Map<String, Object> errorEvent(@Nullable Throwable failure) {
@@ -317,10 +323,8 @@ final class GatewayExchange {
             case DecodeLimitException tooLarge ->
                     GatewayException.response(
                             502, GatewayException.BAD_GATEWAY, "the decoded result is too large");
-            case WampException wampError -> {
-                ActionError error = ActionError.of(wampError, policy.statusCodes());
-                yield GatewayException.response(error.status(), error.uri(), error.message());
-            }
+            case WampException wampError ->
+                    ActionError.of(wampError, policy.statusCodes()).toResponse();
             case null, default -> {
                 PluginGuard.logFailure(
                         LOG,
@@ -348,6 +352,9 @@ final class GatewayExchange {
                     "a bundle is being deployed; retry the request");
         }
         String error = wampError.error().toString();
+        if (wampError.error().equals(ManagementError.TOO_MANY_REQUESTS)) {
+            throw new GatewayException(429, error, wampError.text());
+        }
         if (LOGIN_REJECTIONS.contains(error.substring(error.lastIndexOf('.') + 1))) {
             throw RequestCredentials.unauthorized(version.realm(), policy.security());
         }

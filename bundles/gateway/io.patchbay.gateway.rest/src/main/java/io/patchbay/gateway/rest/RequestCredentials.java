@@ -54,7 +54,9 @@ record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection
         return GatewayException.unauthorized(
                 scheme + " realm=\"" + realm.toString().replace("\"", "") + "\"",
                 "wamp.error.authentication_failed",
-                "valid credentials of type " + security.type() + " are required");
+                security.type().equals("none")
+                        ? "this operation has no security scheme, but its realm does not admit this client anonymously; add a scheme to the API, or a source for anonymous to the realm"
+                        : "valid credentials of type " + security.type() + " are required");
     }
 
     /** Extracts an API key, which is a long-lived, revocable ticket of the realm. */

@@ -97,7 +97,7 @@ final class TemplateEvaluator {
     private HttpResponse errorResponse(ActionResult.Failed failed, String mediaType) {
         var error = ActionError.of(failed, operation.requestPolicy().statusCodes());
         if (operation.onError().isEmpty()) {
-            return GatewayException.response(error.status(), error.uri(), error.message());
+            return error.toResponse();
         }
         var fields = new HashMap<>(failed.error());
         fields.put("status_code", (long) error.status());

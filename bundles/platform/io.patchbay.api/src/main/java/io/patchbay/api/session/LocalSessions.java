@@ -42,7 +42,9 @@ public interface LocalSessions {
      * @return the session; on ABORT the stage fails with a {@link WampException} that has the
      *     reason as its URI and the message as its argument. The reason of every temporary failure,
      *     including a shutdown and a timeout, is {@code wamp.error.unavailable} or {@link
-     *     WampException#QUOTA_EXCEEDED}. The client should then keep its credentials
+     *     WampException#QUOTA_EXCEEDED}. The client should then keep its credentials. So should a
+     *     client that is throttled after failed logins, for which the reason is {@code
+     *     bondy.error.too_many_requests}
      */
     CompletionStage<LocalSession> join(
             Uri realm,

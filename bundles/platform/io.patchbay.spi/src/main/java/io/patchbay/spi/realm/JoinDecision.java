@@ -4,6 +4,8 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import java.time.Duration;
+
 /** A realm's decision on a join request. */
 public sealed interface JoinDecision {
     /**
@@ -17,6 +19,9 @@ public sealed interface JoinDecision {
     Rejected THROTTLED =
             new Rejected(
                     WampError.AUTHENTICATION_FAILED, "too many attempts failed, try again later");
+
+    /** The longest time for which a failed login throttles a client. */
+    Duration MAX_THROTTLE_DELAY = Duration.ofMinutes(1);
 
     /** The client is admitted with the given identity. */
     record Admitted(Identity identity) implements JoinDecision {}

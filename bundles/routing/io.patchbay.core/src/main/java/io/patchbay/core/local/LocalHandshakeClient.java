@@ -1,5 +1,6 @@
 package io.patchbay.core.local;
 
+import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -14,6 +15,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientInfo;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.spi.realm.JoinDecision;
 import io.patchbay.support.plugin.PluginGuard;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -171,7 +173,10 @@ final class LocalHandshakeClient implements HandshakeClient {
 
     @Override
     public void abort(Uri reason, String text) {
-        if (outcome.completeExceptionally(new WampException(reason, Payload.of(text)))) {
+        boolean isThrottled =
+                JoinDecision.THROTTLED.equals(new JoinDecision.Rejected(reason, text));
+        Uri error = isThrottled ? ManagementError.TOO_MANY_REQUESTS : reason;
+        if (outcome.completeExceptionally(new WampException(error, Payload.of(text)))) {
             host.counters().aborted(reason);
         }
     }
