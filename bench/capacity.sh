@@ -93,7 +93,7 @@ in_memory() { # HEAP SESSIONS USERS BALLAST
     stop_ms=$(date +%s%3N)
     stop
     stop_ms=$(($(date +%s%3N) - stop_ms))
-    grep -E ' (WARN|ERROR) ' "$base.log" | grep -v 'Created administrator' | head >&2 || true
+    grep -E ' (WARN|ERROR) ' "$base.log" | head >&2 || true
     echo "${result%\}}, \"heap\": \"$1\", \"gc_pause_max_ms\": ${pause:-0}, \"stop_ms\": $stop_ms}"
 }
 

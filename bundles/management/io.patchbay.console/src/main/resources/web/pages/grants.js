@@ -28,7 +28,7 @@ export function grantKey({ roles, effect, resource }) {
 function permissionFields(selected) {
   return [
     { name: 'permissions', label: 'Permissions', type: 'checks', options: PERMISSIONS, value: selected },
-    { name: 'others', label: 'Other permissions', type: 'list', placeholder: 'wamp.disclose_caller, bondy.issue' },
+    { name: 'others', label: 'Other permissions', type: 'list', placeholder: 'wamp.disclose_caller' },
   ];
 }
 

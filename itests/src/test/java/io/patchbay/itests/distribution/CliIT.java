@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -463,5 +464,29 @@ class CliIT {
         assertThat(process.waitFor()).isZero();
         assertThat(cli.run("status")).contains("websocket", "ws://127.0.0.1:");
         cli.start("doctor").awaitText("running as process").close();
+    }
+
+    @Test
+    void callsTheMasterRealmByOneNameAndNamesNoOtherProduct() throws Exception {
+        Cli stranger = cli.withEnv("PATCHBAY_PASSWORD", "guess");
+        String refusal = stranger.expect(4, "call a.b -r master -u stranger").err();
+        Path log = cli.base().resolve("log/patchbay.log");
+        eventually().until(() -> Files.readString(log).contains("stranger"));
+        assertThat(Files.readAllLines(log))
+                .anyMatch(line -> line.contains("stranger") && line.contains("master"));
+        var texts = new ArrayList<>(List.of(Files.readString(log), demo.out(), refusal));
+        for (String command : List.of("--help", "status", "realm list", "user list -r master")) {
+            texts.add(cli.run(command));
+        }
+        Path web = Path.of("../bundles/management/io.patchbay.console/src/main/resources/web");
+        try (Stream<Path> files = Files.walk(web)) {
+            for (Path file : files.filter(it -> it.toString().matches(".*\\.(js|html)")).toList()) {
+                texts.add(Files.readString(file).replaceAll("const MASTER_REALM = .*", ""));
+            }
+        }
+
+        // The URIs of the compatible API, such as bondy.trace.start, are no product name.
+        assertThat(texts.stream().flatMap(String::lines))
+                .noneMatch(Pattern.compile("(?i)leapsight|bondy(?!\\.[a-z])").asPredicate());
     }
 }

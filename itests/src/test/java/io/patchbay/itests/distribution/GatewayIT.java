@@ -135,6 +135,40 @@ class GatewayIT implements GatewayForwardingCases {
     }
 
     @Test
+    void hidesTextOfCalleeExceptionAndExplainsRefusedAnonymousLogin() throws Exception {
+        for (String realm : List.of("realm1", "master")) {
+            String spec =
+                    """
+                {"id": "%1$s", "realm_uri": "%1$s", "versions": {"1": {"base_path": "/%1$s",
+                  "paths": {"/tools/:name": {"get": {"action": {"type": "wamp_call",
+                    "procedure": "com.example.tools.get", "args": ["{{request.bindings.name}}"]}}}}}}}
+                """
+                            .formatted(realm);
+            admin.sendOk(
+                    "POST",
+                    "/services/load_api_spec",
+                    Json.read(spec.getBytes(StandardCharsets.UTF_8)));
+        }
+
+        assertThat(get("/realm1/tools/none").body()).contains("there is no such tool");
+        assertThat(json(get("/realm1/tools/crash")))
+                .isEqualTo(
+                        Map.of(
+                                "status",
+                                500,
+                                "code",
+                                "wamp.error.runtime_error",
+                                "message",
+                                "internal server error",
+                                "description",
+                                ""));
+        assertThat(get("/master/tools/none").body())
+                .contains("does not admit this client anonymously");
+        admin.sendOk("DELETE", "/api_specs/realm1", null);
+        admin.sendOk("DELETE", "/api_specs/master", null);
+    }
+
+    @Test
     void servesStaticActionWithoutCallee() throws Exception {
         assertThat(get("/workshop/hours").body())
                 .isEqualTo("{\"monday\":\"9-17\",\"sunday\":null}");

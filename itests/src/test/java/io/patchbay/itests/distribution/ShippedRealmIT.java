@@ -44,6 +44,12 @@ class ShippedRealmIT {
     }
 
     @Test
+    void acceptsTheNameOfTheMasterRealm() throws Exception {
+        assertThat(admin.send("GET", "/realms/master").body()).contains("com.leapsight.bondy");
+        assertThat(admin.send("GET", "/realms/master/users/admin").statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void anonymousClientsCanRouteButNotManageOrKill() throws IOException {
         try (Caller client = join("realm1");
                 Caller other = join("realm1")) {

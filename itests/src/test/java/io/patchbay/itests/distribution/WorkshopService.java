@@ -79,7 +79,9 @@ final class WorkshopService implements AutoCloseable {
                 reply(request, tools.get(name));
             }
             case "tools.get" -> {
-                if (tools.containsKey(String.valueOf(args.get(0)))) {
+                if (args.get(0).equals("crash")) {
+                    error(request, "wamp.error.runtime_error");
+                } else if (tools.containsKey(String.valueOf(args.get(0)))) {
                     reply(request, tools.get(String.valueOf(args.get(0))));
                 } else {
                     error(request, "com.example.error.not_found");

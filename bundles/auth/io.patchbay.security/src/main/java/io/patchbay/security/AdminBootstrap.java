@@ -128,7 +128,7 @@ final class AdminBootstrap {
             return;
         }
         if (isNew) {
-            LOG.warn(
+            LOG.info(
                     "Created administrator '{}' in realm {}; its generated password is in {}",
                     MasterRealmCreator.ADMINISTRATOR,
                     master.realm().uri(),

@@ -25,11 +25,14 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.deploy.ShutdownParticipant;
 import io.patchbay.spi.deploy.UpdateCheck;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.session.EventTaps;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.health.Cause;
 import io.patchbay.support.plugin.Providers;
 import io.patchbay.support.reload.LiveSettings;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -177,8 +180,19 @@ public final class BridgeComponent
         stateEvents.publishChanges(bridges, snapshots, events);
         for (RunningMapping.Snapshot snapshot : snapshots) {
             errorLogger.update(
-                    snapshot.mapping().spec().name(), snapshot.recentError(), System.nanoTime());
+                    snapshot.mapping().spec().name(), errorToLog(snapshot), System.nanoTime());
         }
+    }
+
+    /** Ignores that a realm is missing, or recently was, only because no realms are loaded. */
+    private String errorToLog(RunningMapping.Snapshot snapshot) {
+        LocalSessions sessions = bridges.context().sessions();
+        Uri realm = Uri.of(snapshot.mapping().spec().realm());
+        boolean isMissing =
+                sessions.generation(RealmDirectory.MASTER).isPresent()
+                        && sessions.generation(realm).isEmpty();
+        String error = snapshot.recentError();
+        return isMissing || !error.equals(Cause.missingRealm(realm)) ? error : "";
     }
 
     @Modified

@@ -94,6 +94,7 @@ final class BridgeController {
             if (!isStoringFiles && canStoreFiles()) {
                 applySpecs(true);
                 bridges.setProvisional(false);
+                bridges.warnAboutMissingConnectors();
                 isStoringFiles = true;
             }
             if (!isRoutingReady && canEnableSources()) {

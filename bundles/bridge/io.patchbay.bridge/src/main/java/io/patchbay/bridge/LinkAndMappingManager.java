@@ -29,6 +29,7 @@ import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.support.concurrent.Threads;
 import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.health.Cause;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.plugin.PluginGuard;
@@ -160,6 +161,21 @@ final class LinkAndMappingManager implements ValidationContext, AutoCloseable {
                 .toList();
     }
 
+    /** Logs the links without a connector, which {@code patchbay start} repeats. */
+    void warnAboutMissingConnectors() {
+        links.forEach(
+                (name, link) -> {
+                    LinkSpec spec = link.spec();
+                    if (spec != null && connectors.get(spec.connector()) == null) {
+                        LOG.warn(
+                                "Link {} is down: {}; {}",
+                                name,
+                                Cause.missingPlugin("connector", spec.connector()),
+                                Cause.installation(spec.connector()));
+                    }
+                });
+    }
+
     private void updateConnector(ConnectionSupervisor link) {
         configure(link, link.spec());
     }
@@ -254,7 +270,7 @@ final class LinkAndMappingManager implements ValidationContext, AutoCloseable {
     private BridgeConnector requireConnector(LinkSpec link) throws IOException {
         BridgeConnector connector = connectors.get(link.connector());
         if (connector == null) {
-            throw new IOException("connector " + link.connector() + " is not installed");
+            throw new IOException(Cause.missingPlugin("connector", link.connector()));
         }
         return connector;
     }

@@ -19,6 +19,7 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.SecretFilter;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.support.health.Cause;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -129,7 +130,7 @@ final class OfflineValidation implements ValidationContext {
                 }
             }
         }
-        warn(name, "it is not installed");
+        warn(name, "it is not installed; " + Cause.installation(name));
         return Optional.empty();
     }
 

@@ -23,7 +23,7 @@ record RelaySettings(
     @Override
     public List<String> check(Path base) {
         RelayComponent.newRepository(base)
-                .parseAll(RelayComponent.FILE, RelayConfigParser.parse(keys));
+                .parseAll(RelayComponent.FILE, "relay.", RelayConfigParser.parse(keys));
         return List.of();
     }
 }

@@ -5,6 +5,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.contract.Contract;
 import io.patchbay.api.contract.Contract.Kind;
 import io.patchbay.api.contract.PayloadSchema;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.schema.JsonSchema;
 import io.patchbay.api.schema.ParsedSchema;
 import io.patchbay.api.schema.SchemaCompiler;
@@ -150,7 +151,9 @@ final class DocumentReader {
     private record Inherited(String realm, String version, Validation validation) {}
 
     private CatalogEntry entry(ConfigReader item, Inherited defaults) {
-        String realm = LetterCase.lower(item.get(REALM).asString(defaults.realm()));
+        String realm =
+                MasterRealm.resolveAlias(
+                        LetterCase.lower(item.get(REALM).asString(defaults.realm())));
         if (!Uri.of(realm).isValid(UriRule.LOOSE)) {
             throw item.invalid(REALM, "the URI of a realm");
         }

@@ -7,6 +7,7 @@ import static io.patchbay.api.management.Schema.INTEGER;
 import static io.patchbay.api.management.Schema.STRING;
 import static io.patchbay.api.management.Schema.object;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
@@ -14,7 +15,6 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
 import io.patchbay.eventlog.SubscriptionListing.SubscriptionStatus;
-import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -167,7 +167,7 @@ record HistoryProcedures(EventLogService logs) implements ManagementProcedures {
     }
 
     private CompletionStage<Void> purge(ManagementCall call) {
-        Uri realm = Uri.of(RealmDirectory.resolveAlias(call.stringArg("realm")));
+        Uri realm = Uri.of(MasterRealm.resolveAlias(call.stringArg("realm")));
         Uri uri = Uri.of(call.stringArg("uri"));
         return logs.purge(realm, call.stringKwarg("match", MatchPolicy.infer(uri).wireName()), uri)
                 .thenAccept(

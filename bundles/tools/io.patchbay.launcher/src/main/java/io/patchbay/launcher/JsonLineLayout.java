@@ -5,6 +5,8 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.JsonEscapeUtil;
 
+import io.patchbay.api.internal.MasterRealm;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
@@ -44,6 +46,9 @@ final class JsonLineLayout extends LayoutBase<ILoggingEvent> {
         String text = String.valueOf(value);
         return isLiteral
                 ? text
-                : '"' + JsonEscapeUtil.jsonEscapeString(SanitizingLayout.truncate(text)) + '"';
+                : '"'
+                        + JsonEscapeUtil.jsonEscapeString(
+                                MasterRealm.withAlias(SanitizingLayout.truncate(text)))
+                        + '"';
     }
 }

@@ -3,12 +3,14 @@ package io.patchbay.launcher;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 
+import io.patchbay.api.internal.MasterRealm;
+
 import java.util.regex.Pattern;
 
 /**
  * A pattern layout for text that may quote a peer, also in the message of an exception. It limits
  * the size of an entry, replaces control characters, and indents continuation lines so that they
- * cannot pass for entries.
+ * cannot pass for entries. It also names the master realm by its alias.
  */
 final class SanitizingLayout extends PatternLayout {
     private static final int MAX_LENGTH = 32 * 1024;
@@ -21,7 +23,7 @@ final class SanitizingLayout extends PatternLayout {
 
     @Override
     public String doLayout(ILoggingEvent event) {
-        String text = truncate(super.doLayout(event));
+        String text = MasterRealm.withAlias(truncate(super.doLayout(event)));
         String printable = CONTROL.matcher(text).replaceAll("?");
         return CONTINUATION.matcher(printable).replaceAll("\n\t");
     }

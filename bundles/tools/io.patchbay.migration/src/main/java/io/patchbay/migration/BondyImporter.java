@@ -1,6 +1,7 @@
 package io.patchbay.migration;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.spi.realm.RealmDirectory;
 
 import java.io.IOException;
@@ -184,7 +185,7 @@ final class BondyImporter {
                 if (isStrict) {
                     realm.put("uri_rule", "strict");
                 }
-                if (RealmDirectory.isMasterAlias(declaration.getString("uri"))) {
+                if (MasterRealm.ALIAS.equalsIgnoreCase(declaration.getString("uri"))) {
                     result.report(
                             declaration,
                             "This realm's name is reserved, so the router will reject it. Rename it and import again.");

@@ -1,7 +1,7 @@
 package io.patchbay.migration;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -95,7 +95,7 @@ final class CrossbarImporter {
         for (ConfigReader config : Documents.items(router, "realms")) {
             String name = config.getString("name");
             if (name.matches("(?i)com\\.leapsight\\.bondy(\\..*)?")
-                    || RealmDirectory.isMasterAlias(name)
+                    || MasterRealm.ALIAS.equalsIgnoreCase(name)
                     || !Uri.of(name).isValid(UriRule.LOOSE)
                     || realms.keySet().stream().anyMatch(name::equalsIgnoreCase)) {
                 result.report(

@@ -127,8 +127,7 @@ public final class RealmFileWatcher implements AutoCloseable {
                 && repository.contains(RecordId.realm(realm.uri()))
                 && repository.ids(RecordId.SOURCES, RecordId.prefix(realm.uri())).isEmpty()) {
             LOG.warn(
-                    "Realm {} has security disabled but no sources, so no client can join it; add"
-                            + " a source or call bondy.realm.security.disable",
+                    "Realm {} has security disabled but no sources, so no client can join it; add one with 'patchbay source add'",
                     realm.uri());
         }
     }

@@ -16,6 +16,7 @@ import static io.patchbay.security.procedure.SecuritySchemas.SOURCE;
 import static io.patchbay.security.procedure.SecuritySchemas.USER;
 import static io.patchbay.spi.management.Outcome.reporting;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.Parameter;
@@ -145,6 +146,6 @@ record RealmProcedures(RealmOperations realms, GrantOperations grants) {
     }
 
     private static Uri uri(ManagementCall call) {
-        return Uri.of(PrincipalNames.normalize(call.stringArg("uri")));
+        return Uri.of(MasterRealm.resolveAlias(PrincipalNames.normalize(call.stringArg("uri"))));
     }
 }

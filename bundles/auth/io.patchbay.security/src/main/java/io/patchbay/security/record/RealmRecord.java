@@ -1,6 +1,7 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.spi.realm.HistoryRule;
 import io.patchbay.spi.realm.RealmDirectory;
@@ -133,7 +134,7 @@ public record RealmRecord(
 
     /** Parses and normalizes a realm URI. */
     public static Uri readUri(ConfigReader reader) {
-        Uri uri = Uri.of(PrincipalNames.normalize(reader.asString()));
+        Uri uri = Uri.of(MasterRealm.resolveAlias(PrincipalNames.normalize(reader.asString())));
         if (!uri.isValid(UriRule.LOOSE)
                 || uri.toString().length() > MAX_URI_LENGTH
                 || uri.toString().chars().anyMatch(Character::isISOControl)) {
@@ -141,9 +142,7 @@ public record RealmRecord(
                     "a URI of up to %d characters, such as \"com.example.realm\""
                             .formatted(MAX_URI_LENGTH));
         }
-        if (RealmDirectory.isMasterAlias(uri.toString())) {
-            throw reader.invalid("another URI, because this is the alias of the master realm");
-        }
+
         if (uri.toString().startsWith(MASTER + ".")) {
             throw reader.invalid("a URI that does not begin with the master realm's URI");
         }

@@ -159,7 +159,7 @@ class RealmFileTest {
                 "[{'uri': 'com.leapsight.bondy', 'security_enabled': false}]|"
                         + " /0/security_enabled"
                         + " is false, expected true (required for the master realm)",
-                "[{'uri': 'Master'}]| /0/uri is \"Master\", expected another URI",
+                "[{'uri': 'Master', 'security_enabled': false}]| /0/security_enabled is false, expected true (required for the master realm)",
                 "[{'uri': 'com.leapsight.bondy.x'}]| /0/uri is \"com.leapsight.bondy.x\", expected"
                         + " a",
                 "[{'uri': 'a', 'is_prototype': 1}]| /0/is_prototype is 1, expected true or false",

@@ -2,6 +2,7 @@ package io.patchbay.bridge.convert;
 
 import io.patchbay.bridge.spec.EncodingSpec;
 import io.patchbay.bridge.support.ConnectorException;
+import io.patchbay.support.health.Cause;
 
 /**
  * Opens the encodings that plug-ins provide. The implementation is responsible for closing them.
@@ -22,7 +23,6 @@ public interface ConverterLookup {
     PayloadEncoding open(EncodingSpec spec);
 
     static ConnectorException notInstalled(EncodingSpec spec) {
-        return new ConnectorException(
-                "converter " + spec.type() + " is not installed; copy its jar to deploy/", null);
+        return new ConnectorException(Cause.missingPlugin("converter", spec.type()), null);
     }
 }

@@ -2,6 +2,7 @@ package io.patchbay.bridge.convert;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.bridge.spec.EncodingSpec;
@@ -153,7 +154,7 @@ public final class InboundConverter {
         var expressions = new ExpressionCompiler(context.templates().variables(), Set.of(RECORD));
         filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
         filterFields = TemplateContext.usedFields(expressions, RECORD, FIELDS);
-        realm = action.getString("realm");
+        realm = MasterRealm.resolveAlias(action.getString("realm"));
 
         target =
                 isCall || action.has(targetKey)

@@ -23,6 +23,7 @@ import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.bridge.support.ReplayRejectedException;
 import io.patchbay.bridge.support.SerialTask;
 import io.patchbay.bridge.support.TurnQueue;
+import io.patchbay.support.health.Cause;
 import io.patchbay.support.log.RateLimitedLog;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.format.ValueReader;
@@ -461,7 +462,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
         if (!isRoutingReady.getAsBoolean()) {
             pause("waiting for the router to start", POLL_NANOS);
         } else if (session.isEmpty()) {
-            pause("realm " + converter.realm() + " does not exist", POLL_NANOS);
+            pause(Cause.missingRealm(converter.realm()), POLL_NANOS);
         } else {
             trySend(delivery, session.get());
             return;

@@ -14,6 +14,7 @@ import io.patchbay.spi.deploy.UpdateCheck;
 import io.patchbay.spi.deploy.UpdateCheck.Failure;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.concurrent.Threads;
+import io.patchbay.support.health.Cause;
 import io.patchbay.support.plugin.PluginException;
 import io.patchbay.support.plugin.PluginGuard;
 
@@ -203,9 +204,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
                 currentError =
                         spec == null
                                 ? "not configured"
-                                : "connector "
-                                        + spec.connector()
-                                        + " is not installed; copy its jar to deploy/";
+                                : Cause.missingPlugin("connector", spec.connector());
                 wait();
                 currentError = OPENING;
             }

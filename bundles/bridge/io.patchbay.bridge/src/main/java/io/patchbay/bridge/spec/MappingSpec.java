@@ -4,6 +4,7 @@ import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.internal.Units;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.json.JsonValues;
@@ -63,7 +64,11 @@ public record MappingSpec(
      *
      * @param includesPrivate whether to forward events that have an eligible list
      */
-    public record Match(String realm, String topic, MatchPolicy policy, boolean includesPrivate) {}
+    public record Match(String realm, String topic, MatchPolicy policy, boolean includesPrivate) {
+        public Match {
+            realm = MasterRealm.resolveAlias(realm);
+        }
+    }
 
     /** The behavior when a queue is full. */
     public enum OverflowPolicy {
@@ -151,7 +156,9 @@ public record MappingSpec(
 
     /** Returns the URI of the realm in which the mapping subscribes, publishes or calls. */
     public String realm() {
-        return match != null ? match.realm() : String.valueOf(action.get("realm"));
+        return match != null
+                ? match.realm()
+                : MasterRealm.resolveAlias(String.valueOf(action.get("realm")));
     }
 
     /** Parses a mapping and rejects unknown keys. */

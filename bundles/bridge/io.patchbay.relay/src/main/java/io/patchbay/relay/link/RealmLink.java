@@ -14,6 +14,7 @@ import io.patchbay.spi.session.RawSession;
 import io.patchbay.spi.session.RawSessionHandler;
 import io.patchbay.spi.session.RawSessions;
 import io.patchbay.spi.transport.ClientTransport;
+import io.patchbay.support.health.Cause;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryBudget;
@@ -47,7 +48,7 @@ import java.util.function.Supplier;
  */
 public final class RealmLink {
     private static final Logger LOG = LoggerFactory.getLogger(RealmLink.class);
-    private static final String NO_SERIALIZER = "no JSON, MessagePack or CBOR serializer is active";
+
     private static final Duration SERIALIZER_POLL_INTERVAL = Duration.ofMillis(200);
 
     /** A session that ends sooner counts as a failed attempt, so that the backoff keeps growing. */
@@ -178,11 +179,11 @@ public final class RealmLink {
 
     /** Serializers may start after the relay, which does not count as a failed attempt. */
     private void awaitSerializer() {
-        if (!NO_SERIALIZER.equals(currentError)) {
-            LOG.info("Relay {} is waiting: {}", name, NO_SERIALIZER);
+        if (!Cause.NO_SERIALIZER.equals(currentError)) {
+            LOG.info("Relay {} is waiting: {}", name, Cause.NO_SERIALIZER);
         }
-        currentError = NO_SERIALIZER;
-        problems.raise(ProblemKind.RELAY_DOWN, name, NO_SERIALIZER);
+        currentError = Cause.NO_SERIALIZER;
+        problems.raise(ProblemKind.RELAY_DOWN, name, Cause.NO_SERIALIZER);
         retryTimer = loop.schedule(this::connect, SERIALIZER_POLL_INTERVAL);
     }
 
@@ -233,7 +234,7 @@ public final class RealmLink {
         counters.connects.increment();
         boolean isNew = localSession == null;
         if (isNew && !joinLocalRealm()) {
-            restart("realm " + realm.uri() + " does not exist on the local router");
+            restart(Cause.missingRealm(realm.uri()));
             return;
         }
         joinedAtNanos = OptionalLong.of(loop.nanoTime());

@@ -425,7 +425,7 @@ final class Replicator implements AutoCloseable {
         long total = counters.conflicts.sum();
         if (total - loggedConflicts > conflicts.size()) {
             LOG.warn(
-                    "Replication conflict in {} more records; bondy.cluster.conflicts lists them",
+                    "Replication conflict in {} more records; 'patchbay cluster conflicts' lists them",
                     total - loggedConflicts - conflicts.size());
         }
         loggedConflicts = total;

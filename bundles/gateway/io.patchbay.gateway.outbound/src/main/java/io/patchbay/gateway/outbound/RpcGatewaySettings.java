@@ -28,7 +28,8 @@ record RpcGatewaySettings(
 
     @Override
     public List<String> check(Path base) {
-        RpcGateway.newRepository().parseAll(RpcGateway.PID + ".cfg", toDocuments(keys));
+        RpcGateway.newRepository()
+                .parseAll(RpcGateway.PID + ".cfg", "services.", toDocuments(keys));
         return List.of();
     }
 }

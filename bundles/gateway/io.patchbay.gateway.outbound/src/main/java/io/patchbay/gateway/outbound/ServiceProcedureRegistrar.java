@@ -7,6 +7,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.gateway.outbound.ServiceSpec.Procedure;
 import io.patchbay.support.concurrent.InFlightCounter;
+import io.patchbay.support.health.Cause;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.wamp.Dict;
@@ -122,7 +123,7 @@ final class ServiceProcedureRegistrar implements LocalSessions.RealmListener, Au
     private synchronized Optional<String> registrationError() {
         for (Procedure procedure : service.procedures().values()) {
             if (!hasSession(procedure.realm())) {
-                return Optional.of("realm " + procedure.realm() + " does not exist");
+                return Optional.of(Cause.missingRealm(procedure.realm()));
             }
             String refusal = refusals.get(procedure);
             if (refusal != null) {

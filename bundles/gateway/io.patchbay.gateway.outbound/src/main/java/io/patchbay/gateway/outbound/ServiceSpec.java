@@ -2,6 +2,7 @@ package io.patchbay.gateway.outbound;
 
 import static io.patchbay.support.spec.RecordBinder.require;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.support.http.UrlBuilder;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.SecretReferences;
@@ -66,6 +67,7 @@ record ServiceSpec(
             @WhenAbsent("false") boolean encodedSlashes) {
         Procedure {
             require(!realm.toString().isBlank(), "realm", "a realm URI");
+            realm = Uri.of(MasterRealm.resolveAlias(realm.toString()));
             require(!uri.toString().isBlank(), "uri", "a procedure URI");
             require(path.startsWith("/"), "path", "a path that begins with /");
             requireNoSecret("path", path);

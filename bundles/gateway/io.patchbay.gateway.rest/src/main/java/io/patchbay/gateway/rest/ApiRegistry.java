@@ -12,6 +12,7 @@ import io.patchbay.gateway.rest.route.ApiRouteTable;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.support.health.Cause;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.support.health.ProblemReporter;
 import io.patchbay.support.memory.MemoryAccount;
@@ -123,7 +124,7 @@ final class ApiRegistry {
         compiled.forEach(
                 (id, result) -> {
                     if (result.api != null && isRealmMissing.test(result.api.realm())) {
-                        all.put(id, "realm " + result.api.realm() + " does not exist");
+                        all.put(id, Cause.missingRealm(result.api.realm()));
                     }
                 });
         return all;

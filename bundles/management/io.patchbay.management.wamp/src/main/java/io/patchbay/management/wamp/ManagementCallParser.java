@@ -1,5 +1,6 @@
 package io.patchbay.management.wamp;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementOperation;
@@ -83,7 +84,7 @@ final class ManagementCallParser {
                     "argument 'realm_uri' is not a string",
                     "realm_uri");
         }
-        Uri realm = Uri.of(LetterCase.lower(text));
+        Uri realm = Uri.of(MasterRealm.resolveAlias(LetterCase.lower(text)));
         if (!realm.equals(caller.realm()) && !isOnMaster(caller)) {
             throw notAuthorized(
                     "managing other realms requires a session in realm '"

@@ -1,5 +1,6 @@
 package io.patchbay.api.config;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.internal.NodePaths;
 import io.patchbay.api.internal.Units;
 import io.patchbay.wamp.Uri;
@@ -228,9 +229,12 @@ public final class SettingKey {
         } else if (type == URI.class) {
             return new Format("a URL", text -> Optional.of(URI.create(text)));
         } else if (type == Uri.class) {
+            boolean isRealm = setting.key().endsWith("realm");
             return new Format(
                     "a WAMP URI",
-                    text -> Optional.of(Uri.of(text)).filter(uri -> uri.isValid(UriRule.LOOSE)));
+                    text ->
+                            Optional.of(Uri.of(isRealm ? MasterRealm.resolveAlias(text) : text))
+                                    .filter(uri -> uri.isValid(UriRule.LOOSE)));
         } else if (isDuration()) {
             String unit = " with a unit (ms, s, m, h or d)";
             return range(

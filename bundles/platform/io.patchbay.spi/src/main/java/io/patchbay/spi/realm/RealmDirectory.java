@@ -1,5 +1,6 @@
 package io.patchbay.spi.realm;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -22,24 +23,11 @@ import java.util.concurrent.CompletionStage;
 @ProviderType
 public interface RealmDirectory {
     /** The master realm, from which the other realms are managed. */
-    Uri MASTER = Uri.of("com.leapsight.bondy");
-
-    /** The name of the master realm in the command line and the console. */
-    String MASTER_ALIAS = "master";
+    Uri MASTER = Uri.of(MasterRealm.URI);
 
     /** The identity with which the router calls dynamic authenticators and authorizers. */
     Identity AUTH_CALLER =
             new Identity("patchbay", Identity.TRUSTED, "local", "static", Dict.EMPTY);
-
-    /** Returns whether a name is the alias of the master realm, which no realm may have. */
-    static boolean isMasterAlias(String name) {
-        return name.equalsIgnoreCase(MASTER_ALIAS);
-    }
-
-    /** Returns the URI of a realm that an operator has named by its URI or alias. */
-    static String resolveAlias(String name) {
-        return isMasterAlias(name) ? MASTER.toString() : name;
-    }
 
     /**
      * Adds a listener, which immediately receives a snapshot of all realms and then every change.

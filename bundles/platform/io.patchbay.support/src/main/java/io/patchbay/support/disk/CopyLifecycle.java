@@ -302,7 +302,7 @@ public final class CopyLifecycle implements AutoCloseable {
             return Optional.empty();
         }
         return Optional.of(
-                "waiting for %s, as no reachable node has a complete copy; start one that has it, or else remove each with a command like 'patchbay cluster forget %s', which gives up all events that are only on its disk; %s"
+                "waiting for %s, as no reachable node has a complete copy; start them, with an empty data directory if theirs is lost, or else remove each with a command like 'patchbay cluster forget %s', which gives up all events that are only on its disk; %s"
                         .formatted(
                                 namesOf(unreachable),
                                 unreachable.getFirst().node(),

@@ -1,5 +1,7 @@
 package io.patchbay.support.health;
 
+import io.patchbay.api.internal.MasterRealm;
+
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -18,9 +20,9 @@ public record Problem(ProblemKind kind, String subject, String message, Instant 
         var json = new LinkedHashMap<String, String>();
         json.put("kind", kind.label());
         json.put("severity", kind.severity().label());
-        json.put("subject", subject);
-        json.put("message", message);
-        json.put("fix", kind.fix());
+        json.put("subject", MasterRealm.withAlias(subject));
+        json.put("message", MasterRealm.withAlias(message));
+        json.put("fix", Cause.fixFor(message).orElse(kind.fix()));
         json.put("since", since.truncatedTo(ChronoUnit.SECONDS).toString());
         return json;
     }

@@ -14,7 +14,8 @@ public enum ProblemKind {
     CONFIG_PENDING(Severity.WARNING, "run 'patchbay config apply', or revert the edit"),
 
     /** A listener has no socket. Subject: the listener. */
-    BIND_FAILED(Severity.FATAL, "stop the other process, or change the address of the listener"),
+    BIND_FAILED(
+            Severity.FATAL, "change the address of the listener, or stop the process that uses it"),
 
     /** A certificate is unusable; any previous one stays. Subject: the listener or connection. */
     CERTIFICATE_REJECTED(Severity.ERROR, "replace the certificate and its key"),
@@ -94,9 +95,7 @@ public enum ProblemKind {
     RECORD_QUARANTINED(Severity.WARNING, "delete or replace the records; the log has the reasons"),
 
     /** A stored gateway API is not served, or only in part. Subject: its ID. */
-    API_FAILED(
-            Severity.WARNING,
-            "correct the API, or provide the realm, plug-in or memory that it needs"),
+    API_FAILED(Severity.WARNING, "correct the API, or provide the plug-in or memory that it needs"),
 
     /** The latest request to an upstream server of an API failed. Subject: the server. */
     UPSTREAM_FAILING(
@@ -106,7 +105,7 @@ public enum ProblemKind {
     /** An HTTP service is not registered, or its latest request failed. Subject: its name. */
     HTTP_SERVICE_FAILING(
             Severity.WARNING,
-            "check the service's server and base_url, and that its realm exists and no other callee has its procedures; it continues by itself"),
+            "check the service's server and base_url, and that no other callee has its procedures; it continues by itself"),
 
     /** The latest call of a dynamic authenticator or authorizer failed. Subject: the procedure. */
     AUTH_PROCEDURE_FAILING(Severity.WARNING, "check the client that registers the procedure"),
@@ -133,12 +132,12 @@ public enum ProblemKind {
     /** A mapping that is not paused fails or makes no progress. Subject: the mapping. */
     BRIDGE_MAPPING_BLOCKED(
             Severity.ERROR,
-            "correct the mapping or its destination, and it continues by itself; to set records that are being retried aside as dead letters, run 'patchbay bridge skip MAPPING' or lower retry.timeout"),
+            "remove the cause that the message names, and the mapping continues by itself; if its destination keeps refusing the same records, 'patchbay bridge skip MAPPING' makes them dead letters"),
 
     /** A mapping delivers only a part of its data. Subject: the mapping. */
     BRIDGE_MAPPING_DEGRADED(
             Severity.WARNING,
-            "remove the cause that 'patchbay bridge status MAPPING' and 'patchbay bridge dead-letter list MAPPING' show; to set records that are being retried aside as dead letters, run 'patchbay bridge skip MAPPING' or lower retry.timeout"),
+            "remove the cause that 'patchbay bridge status MAPPING' and 'patchbay bridge dead-letter list MAPPING' show; if the destination keeps refusing the same records, 'patchbay bridge skip MAPPING' makes them dead letters"),
 
     /** An operator has paused a mapping. Subject: the mapping. */
     BRIDGE_MAPPING_PAUSED(Severity.WARNING, "run 'patchbay bridge resume MAPPING'"),

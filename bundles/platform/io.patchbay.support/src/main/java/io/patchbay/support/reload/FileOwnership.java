@@ -239,7 +239,15 @@ public final class FileOwnership implements AutoCloseable {
         diff.commitAll();
         clearPending();
         if (!steps.isEmpty()) {
-            LOG.info("Applied {}: {}", diff.source.file, summarize(steps));
+            // The file itself shows what was created, but not what it has replaced.
+            List<Step> others =
+                    steps.stream().filter(step -> step.action() != Action.CREATE).toList();
+            LOG.info(
+                    "Applied {}: {} created, {} changed or deleted{}",
+                    diff.source.file,
+                    steps.size() - others.size(),
+                    others.size(),
+                    others.isEmpty() ? "" : ": " + summarize(others));
         }
     }
 

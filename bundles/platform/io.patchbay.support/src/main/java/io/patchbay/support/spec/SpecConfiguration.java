@@ -117,7 +117,7 @@ public final class SpecConfiguration implements AutoCloseable {
         ownership.withdraw();
         Map<String, Object> documents = parser.apply(keys);
         repository.requireRoomForFile(documents);
-        repository.parseAll(file, documents);
+        repository.parseAll(file, prefix, documents);
         if (!documents.isEmpty() || !isFileMissing(properties)) {
             var effective = ConfigReader.of(documents);
             var written = ConfigReader.of(parser.apply(asWritten(keys, properties)));

@@ -423,12 +423,27 @@ public final class SpecRepository<T> {
      *
      * @throws ConfigException if one is invalid
      */
-    public Map<String, T> parseAll(String file, Map<String, Object> documents) {
+    public Map<String, T> parseAll(String file, String prefix, Map<String, Object> documents) {
         var specs = new HashMap<String, T>();
         for (var document : documents.entrySet()) {
             String name = document.getKey();
             var reader = ConfigReader.of(file + ", " + kind + " " + name, document.getValue());
-            specs.put(name, parser.apply(reader, UnknownKeyPolicy.REJECT));
+            try {
+                specs.put(name, parser.apply(reader, UnknownKeyPolicy.REJECT));
+            } catch (ConfigException e) {
+                // The file has dotted keys instead of JSON pointers. No key corresponds to an array
+                // index.
+                String key = prefix + name + e.path().replace('/', '.');
+                throw e.path().matches("(/[^/\\d][^/]*)+")
+                        ? new ConfigException(
+                                e.getMessage()
+                                        .replace(
+                                                reader.source() + ": " + e.path(),
+                                                file + ": " + key),
+                                key,
+                                e.isMissing())
+                        : e;
+            }
         }
         return specs;
     }

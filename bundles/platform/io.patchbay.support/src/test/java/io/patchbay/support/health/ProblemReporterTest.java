@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -95,5 +98,32 @@ class ProblemReporterTest {
         reporter.close();
         assertThat(reporter.raise(BUNDLE_FAILED, "late", "failed")).isFalse();
         assertThat(NodeHealth.REPORTERS).doesNotContain(reporter);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ProblemKind.class)
+    void fixFitsTheCauseWhateverTheKind(ProblemKind kind) {
+        Map<String, String> fixes =
+                Map.of(
+                        Cause.missingRealm("order"),
+                        "'patchbay realm add order'",
+                        Cause.missingPlugin("connector", "kafka"),
+                        "'patchbay feature install kafka'",
+                        Cause.missingPlugin("connector", "http"),
+                        "'patchbay feature install webhook'",
+                        Cause.missingPlugin("converter", "acme"),
+                        "deploy/",
+                        Cause.NO_SERIALIZER,
+                        "'patchbay feature install json'",
+                        "status 500: " + Cause.missingRealm("order"),
+                        kind.fix());
+
+        fixes.forEach(
+                (message, fix) ->
+                        assertThat(
+                                        new Problem(kind, "subject", message, Instant.EPOCH)
+                                                .toMap()
+                                                .get("fix"))
+                                .contains(fix));
     }
 }

@@ -4,6 +4,7 @@ import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.Principal;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSessions;
@@ -85,7 +86,7 @@ public final class Handshake {
         this.service = service;
         this.client = client;
         this.hello = hello;
-        this.requestedRealm = requestedRealm;
+        this.requestedRealm = Uri.of(MasterRealm.resolveAlias(requestedRealm.toString()));
         this.startNanos = client.loop().nanoTime();
     }
 

@@ -1,7 +1,5 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.core.meta.MetaCallException.invalidArgument;
-
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.realm.Realm;
@@ -19,6 +17,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.ValueFormatter;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -396,11 +395,17 @@ final class PresenceAccess {
     /** Returns the first argument, and rejects unknown ones, which would otherwise be ignored. */
     private static Uri topic(MetaCall call, int argumentCount, String... keywords) {
         if (call.get(argumentCount) != null) {
-            throw invalidArgument(Integer.toString(argumentCount), call.get(argumentCount), "none");
+            throw new MetaCallException(
+                    WampError.INVALID_ARGUMENT,
+                    "too many arguments, expected at most " + argumentCount);
         }
         for (String keyword : call.keywords()) {
             if (!List.of(keywords).contains(keyword)) {
-                throw invalidArgument("keyword", keyword, "one of " + List.of(keywords));
+                String known = keywords.length == 0 ? "none" : String.join(" or ", keywords);
+                throw new MetaCallException(
+                        WampError.INVALID_ARGUMENT,
+                        "keyword argument %s is unknown, expected %s"
+                                .formatted(ValueFormatter.format(keyword, 40), known));
             }
         }
         return Uri.of(call.string(0, "topic"));

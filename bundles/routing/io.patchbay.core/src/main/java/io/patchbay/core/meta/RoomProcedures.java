@@ -13,6 +13,7 @@ import static io.patchbay.api.management.Schema.object;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
@@ -29,7 +30,6 @@ import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.spi.history.EventLogs;
 import io.patchbay.spi.history.LogId;
 import io.patchbay.spi.presence.RealmPresence.Entry;
-import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -278,7 +278,7 @@ public final class RoomProcedures implements ManagementProcedures {
 
     private CompletionStage<?> clear(ManagementCall call) {
         Uri topic = topic(call);
-        Uri uri = Uri.of(RealmDirectory.resolveAlias(call.stringArg("realm")));
+        Uri uri = Uri.of(MasterRealm.resolveAlias(call.stringArg("realm")));
         Broker broker = RoutingProcedures.require(realms, uri).broker();
         List<LogId> logs = broker.history().logsCovering(MatchPolicy.EXACT, topic);
         if (logs.isEmpty()) {

@@ -4,6 +4,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.PublishTap;
 import io.patchbay.spi.session.EventTaps;
 import io.patchbay.spi.session.EventTaps.TapHandler;
+import io.patchbay.support.health.Cause;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -112,7 +113,7 @@ public final class EventTapBinder implements EventTaps {
             Realm realm = realms.get(realmUri);
             publishTap = null;
             if (realm == null) {
-                error = "there is no realm " + realmUri;
+                error = Cause.missingRealm(realmUri);
             } else if (!isValidIn(realm)) {
                 error = "cannot subscribe to '" + topic + "': invalid URI";
             } else {

@@ -77,7 +77,7 @@ class EventTapBinderTest {
                             public void closed(Uri realm) {}
                         });
         EventTaps.Tap tap = open("late", TOPIC);
-        assertThat(tap.error()).contains("there is no realm late");
+        assertThat(tap.error()).contains("realm late does not exist");
 
         kit.realms(RouterKit.OPEN_REALM.replace(RouterKit.REALM, "late"));
 

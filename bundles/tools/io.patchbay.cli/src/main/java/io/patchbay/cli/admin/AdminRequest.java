@@ -1,5 +1,6 @@
 package io.patchbay.cli.admin;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
@@ -11,7 +12,6 @@ import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.Json;
 import io.patchbay.json.JsonValues;
-import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -411,7 +411,7 @@ final class AdminRequest {
                             ? successMessage
                             : successMessage + " " + invocation.advise(nextSteps);
             String text = fill(message, key -> values.getOrDefault(key, Values.text(result, key)));
-            invocation.terminal().println(Terminal.withMasterAlias(text));
+            invocation.terminal().println(MasterRealm.withAlias(text));
         }
     }
 
@@ -435,7 +435,7 @@ final class AdminRequest {
     private Map<String, String> placeholderValues(Invocation invocation, Connection connection) {
         var values = new HashMap<>(Map.of("realm", connection.realm()));
         placeholders.forEach((name, parameter) -> values.put(name, invocation.get(parameter)));
-        values.computeIfPresent("uri", (name, realm) -> RealmDirectory.resolveAlias(realm));
+        values.computeIfPresent("uri", (name, realm) -> MasterRealm.resolveAlias(realm));
         return values;
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.cli.admin;
 
 import static io.patchbay.cli.admin.AdminRequest.adminCommand;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.Invocation;
@@ -12,7 +13,6 @@ import io.patchbay.cli.command.Terminal;
 import io.patchbay.cli.command.Values;
 import io.patchbay.cli.connection.Connection;
 import io.patchbay.json.JsonValues;
-import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
@@ -157,7 +157,7 @@ public final class TrafficCommands {
         return invocation
                         .find(REALM)
                         .or(() -> connection.find(Connection.ADMIN_REALM))
-                        .map(RealmDirectory::resolveAlias)
+                        .map(MasterRealm::resolveAlias)
                         .map(realm -> "/realms/" + PercentEncoding.encode(realm))
                         .orElse("")
                 + "/traffic";

@@ -1,5 +1,6 @@
 package io.patchbay.cli.command;
 
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.json.Json;
 import io.patchbay.json.JsonValues;
 
@@ -93,7 +94,7 @@ public record Table(List<String> columns) {
             return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
         }
         String text = Terminal.escape(Values.text(value));
-        return title(column).equals("REALM") ? Terminal.withMasterAlias(text) : text;
+        return title(column).equals("REALM") ? MasterRealm.withAlias(text) : text;
     }
 
     private void print(Terminal terminal, List<?> items) {

@@ -2,7 +2,7 @@ package io.patchbay.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.api.internal.MasterRealm;
 
 import java.io.Console;
 import java.io.IOException;
@@ -29,13 +29,6 @@ public record Terminal(InputStream in, PrintWriter out, PrintWriter err, boolean
     private static final Pattern CONTROL_CHARACTER =
             Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u202a-\\u202e\\u2066-\\u2069]");
 
-    /** The URI as a whole word. In double quotes it cites JSON, where the alias is not valid. */
-    private static final Pattern MASTER_URI =
-            Pattern.compile(
-                    "(?<![^\\s'(])"
-                            + Pattern.quote(RealmDirectory.MASTER.toString())
-                            + "(?=[.,:;?')]*(\\s|$))");
-
     private static final Duration PROGRESS_DELAY = Duration.ofMillis(400);
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
     private static final String SPINNER = "|/-\\";
@@ -56,11 +49,6 @@ public record Terminal(InputStream in, PrintWriter out, PrintWriter err, boolean
                 .replaceAll(match -> "\\\\u" + HexFormat.of().toHexDigits(match.group().charAt(0)));
     }
 
-    /** Names the master realm by its alias. For messages and tables, never for JSON or payloads. */
-    public static String withMasterAlias(String text) {
-        return MASTER_URI.matcher(text).replaceAll(RealmDirectory.MASTER_ALIAS);
-    }
-
     /** Prints a result. Line breaks are kept, and other control characters are escaped. */
     public void println(String text) {
         print(out, text);
@@ -68,7 +56,7 @@ public record Terminal(InputStream in, PrintWriter out, PrintWriter err, boolean
 
     /** Prints a message that is not part of the result, escaped like {@link #println}. */
     public void info(String text) {
-        print(err, withMasterAlias(text));
+        print(err, MasterRealm.withAlias(text));
     }
 
     private static void print(PrintWriter writer, String text) {
@@ -115,7 +103,7 @@ public record Terminal(InputStream in, PrintWriter out, PrintWriter err, boolean
                             String answer =
                                     String.valueOf(
                                             console.readLine(
-                                                    "%s [y/N] ", withMasterAlias(question)));
+                                                    "%s [y/N] ", MasterRealm.withAlias(question)));
                             if (!answer.strip().matches("(?i)y|yes")) {
                                 throw CommandException.failure("canceled");
                             }

@@ -1,11 +1,11 @@
 package io.patchbay.cli.connection;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Option;
-import io.patchbay.spi.realm.RealmDirectory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -163,7 +163,7 @@ public final class Connection {
 
     public String realm() {
         return (invocation.has(REALM) ? find(REALM) : find(ADMIN_REALM).or(() -> find(REALM)))
-                .map(RealmDirectory::resolveAlias)
+                .map(MasterRealm::resolveAlias)
                 .orElseThrow();
     }
 

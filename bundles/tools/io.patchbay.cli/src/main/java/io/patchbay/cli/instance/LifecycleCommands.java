@@ -43,6 +43,9 @@ public final class LifecycleCommands {
 
     private static final Pattern HANDOVER_LINE = Pattern.compile(Handover.INCOMPLETE + "[^\"\n]*");
 
+    private static final Pattern MISSING_CONNECTOR_LINE =
+            Pattern.compile("Link \\S+ is down: connector \\S+ is not installed[^\"]*");
+
     private LifecycleCommands() {}
 
     /**
@@ -134,6 +137,12 @@ public final class LifecycleCommands {
                 .flatMap(line -> LISTENER_LINE.matcher(line).results())
                 .forEach(match -> terminal.println(match.group()));
         printEndpoints(terminal, router.instance());
+        router.readConsole().stream()
+                .flatMap(line -> MISSING_CONNECTOR_LINE.matcher(line).results())
+                .forEach(
+                        match ->
+                                terminal.info(
+                                        "Warning: " + invocation.advise(match.group().strip())));
     }
 
     static void printEndpoints(Terminal terminal, LocalInstance instance) throws IOException {

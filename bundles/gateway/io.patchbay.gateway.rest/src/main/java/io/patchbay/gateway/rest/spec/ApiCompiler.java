@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.GatewayActionHandler;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.ForwardTemplates;
@@ -80,7 +81,7 @@ public final class ApiCompiler {
         if (!isValidId(id)) {
             throw root.invalid("id", "1 to " + MAX_ID_LENGTH + " characters");
         }
-        Uri realm = Uri.of(root.get("realm_uri").asString());
+        Uri realm = Uri.of(MasterRealm.resolveAlias(root.get("realm_uri").asString()));
         if (!realm.isValid(UriRule.LOOSE)) {
             throw root.invalid("realm_uri", "a valid realm URI");
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,10 @@ final class SpecScope {
     private final Map<String, Object> variables;
     private final Map<String, Object> defaults;
     private final Map<String, Object> codes;
+
+    /** The JSON pointers at which the entries of {@link #defaults} are written. */
+    private final Map<String, String> defaultPointers = new HashMap<>();
+
     private final ExpressionCompiler expressions;
 
     /** Shared with the scopes that inherit it, because it is a third of an operation's size. */
@@ -125,6 +130,15 @@ final class SpecScope {
                         mergedVariables,
                         overlay(inherited, own),
                         mergedCodes);
+        child.defaultPointers.putAll(defaultPointers);
+        for (String name : node.asMap().keySet()) {
+            if (node.has(name) && INHERITABLE_SETTINGS.contains(name)) {
+                child.defaultPointers.put(name, node.get(name).path());
+            }
+        }
+        for (String name : own.asMap().keySet()) {
+            child.defaultPointers.put(name, own.path() + "/" + name);
+        }
         child.statusCodes = childNode.has("status_codes") ? null : statusCodes();
         return child;
     }
@@ -180,9 +194,15 @@ final class SpecScope {
         return node.has(name) || defaults.get(name) != null;
     }
 
+    /** Returns where a field is written, which for an inherited one is outside this node. */
+    private String pointerTo(String name) {
+        String own = node.get(name).path();
+        return node.has(name) ? own : defaultPointers.getOrDefault(name, own);
+    }
+
     /** Creates the error for an evaluated or inherited value of a field of this node. */
     ConfigException invalid(String name, @Nullable Object value, String expected) {
-        return ConfigReader.at("", node.get(name).path(), value).invalid(expected);
+        return ConfigReader.at("", pointerTo(name), value).invalid(expected);
     }
 
     Template template(@Nullable Object value, String pointer) {
@@ -206,7 +226,7 @@ final class SpecScope {
 
     /** Returns the headers for all responses, or an empty map if they are not constant. */
     Map<String, Object> constantHeaders() {
-        String pointer = node.get("headers").path();
+        String pointer = pointerTo("headers");
         Template headers = headers(rawValue("headers"), pointer);
         return headers.isConstant()
                 ? ConfigReader.at("", pointer, headers.evaluate(Map.of())).asMap()
@@ -235,7 +255,7 @@ final class SpecScope {
     }
 
     private @Nullable Object constant(@Nullable Object value, String name) {
-        Template template = template(value, node.get(name).path());
+        Template template = template(value, pointerTo(name));
         if (!template.isConstant()) {
             throw invalid(name, value, "a value that does not depend on the request");
         }
@@ -248,7 +268,7 @@ final class SpecScope {
     }
 
     ConfigReader getObject(String name) {
-        ConfigReader object = ConfigReader.at("", node.get(name).path(), constantValue(name));
+        ConfigReader object = ConfigReader.at("", pointerTo(name), constantValue(name));
         if (object.value() == null) {
             throw object.invalid("an object");
         }
@@ -280,7 +300,9 @@ final class SpecScope {
         if (value instanceof Double number && number == Math.rint(number)) {
             value = number.longValue();
         }
-        return ConfigReader.at("", node.path(), Collections.singletonMap(name, value))
+        String pointer = pointerTo(name);
+        String parent = pointer.substring(0, pointer.lastIndexOf('/'));
+        return ConfigReader.at("", parent, Collections.singletonMap(name, value))
                 .getInt(name, min, Integer.MAX_VALUE);
     }
 

@@ -184,8 +184,8 @@ class ApiCompilerTest {
                 "{\"body\"|{\"headers\": {\"a b\": \"c\"}, \"body\"|on_result/headers"
                         + " is \"a b\", expected a valid header name",
                 "409|9|/status_codes/com.example.error is 9, expected a status from 200 to 599",
-                "\"basic\"|\"bsic\"|security/type is \"bsic\", expected one of [api_key, basic,",
-                "7000|\"soon\"|get/timeout is \"soon\", expected an integer from 1",
+                "\"basic\"|\"bsic\"|/defaults/security/type is \"bsic\", expected one of [api_key, basic,",
+                "7000|\"soon\"|/versions/1/defaults/timeout is \"soon\", expected an integer from 1",
                 "variables.who|request.who|security is \"{{request.who}}\", expected a"
                         + " value that does not depend on the request",
                 "args ~> head|args ~> haed|on_result/body: '{{action.result.args ~> haed}}': at"

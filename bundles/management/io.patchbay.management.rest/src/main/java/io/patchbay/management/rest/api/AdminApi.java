@@ -4,6 +4,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
+import io.patchbay.api.internal.MasterRealm;
 import io.patchbay.api.management.ManagementOperation;
 import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.permission.Action;
@@ -350,7 +351,7 @@ public final class AdminApi implements HttpRoute, AdminAccess {
         }
         return named.isEmpty()
                 ? RealmDirectory.MASTER
-                : Uri.of(RealmDirectory.resolveAlias(named.getFirst()));
+                : Uri.of(MasterRealm.resolveAlias(named.getFirst()));
     }
 
     static HttpResponse response(AdminRoute route, HttpRequest request, Payload payload) {
