@@ -220,7 +220,7 @@ class CliIT {
 
         assertThat(cli.run("room show room.a -r rooms")).doesNotContain("secret", "evicted");
         assertThat(cli.run("room show room.b -r rooms")).contains("first", "second");
-        assertThat(cli.expect(4, "room clear rom.a -r rooms").err()).contains("no history rule");
+        assertThat(cli.expect(5, "room clear rom.a -r rooms").err()).contains("no history rule");
         cli.run("publish room.b kept -o retain=true -r rooms");
         assertThat(cli.run("subscribe room. -m prefix -o get_retained=true -n 1 -r rooms"))
                 .contains("kept");
