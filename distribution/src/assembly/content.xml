@@ -28,15 +28,13 @@
       <outputDirectory>sdk</outputDirectory>
     </fileSet>
     <fileSet>
-      <!-- As source, which npm compiles on installation, so that this build needs no Node.js. -->
+      <!-- dist/ is committed, so that this build needs no Node.js. -->
       <directory>../sdk/typescript</directory>
       <outputDirectory>sdk/typescript</outputDirectory>
       <includes>
         <include>README.md</include>
         <include>package.json</include>
-        <include>tsconfig.json</include>
-        <include>src/**</include>
-        <include>test/**</include>
+        <include>dist/**</include>
       </includes>
     </fileSet>
     <fileSet>

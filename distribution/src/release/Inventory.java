@@ -201,6 +201,8 @@ final class Inventory {
                 The directory named after a library contains its own license and notice files, if it
                 has any. The standard license texts are in standard/. The libraries are unmodified;
                 their source code is available from Maven Central under the coordinates below.
+
+                sdk/typescript/dist/patchbay-client.js lists its libraries and their licenses at its end.
                 """);
         for (var entry : components.entrySet()) {
             JsonNode library = entry.getValue();

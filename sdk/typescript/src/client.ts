@@ -1,13 +1,13 @@
-import autobahn from '#autobahn';
 import type { Contracts, EventOf, FirstResult, Invocation, Match, Member, NoContracts, Request, Uris } from './contracts.js';
 import { readHistory } from './history.js';
 import { CONNECTION_LOST, hasUri, isTemporary, NoCalleeError, NOT_CONNECTED, Result, WampError } from './messages.js';
 import type {
   CallOptions, ClientOptions, HistoryOptions, PublishOptions, RegisterOptions, Status, SubscribeOptions,
 } from './options.js';
-import { PresenceEntry, readMembers, type PresenceMember } from './presence.js';
+import { PresenceEntry, readMembers, type Membership, type PresenceMember } from './presence.js';
+import { retryingReader } from './retry.js';
 import { Scope } from './scope.js';
-import { getToken, Session } from './session.js';
+import { getToken, Session, type Binding } from './session.js';
 import { userUri, type UserUri } from './uri.js';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -18,9 +18,6 @@ const MAX_CALLEE_BACKOFFS = 3;
 
 type ResultOf<Table, Uri> = Result<Member<Table, Uri, 'result_args'>, Member<Table, Uri, 'result_kwargs'>>;
 type Awaitable<T> = T | Promise<T>;
-
-/** A subscription or registration in one session. */
-type Binding = { remove(): unknown; revoked: Promise<unknown> };
 
 /**
  * Returns a client once it has a session. It waits while the router is unreachable, and rejects if the router refuses
@@ -47,6 +44,8 @@ export class Client<C extends Contracts = NoContracts> {
   readonly #presenceEntries = new Map<string, PresenceEntry>();
   /** The latest session, which may have ended. */
   #session?: Session;
+  /** Exists while the user has navigated away. It ends if the browser restores the page from its back/forward cache. */
+  #absence?: Scope;
 
   /** @internal */
   constructor(options: ClientOptions) {
@@ -66,9 +65,14 @@ export class Client<C extends Contracts = NoContracts> {
     return this.#session!.authid;
   }
 
-  /** Replaces `{authid}` with the escaped name of this client's user. */
+  /** The role of the user. For a user with one group besides `resource_owners`, it is that group. */
+  get authrole(): string {
+    return this.#session!.authrole;
+  }
+
+  /** Replaces `{authid}` with the escaped name of this client's user, and `{group}` with its escaped `authrole`. */
   userUri<Template extends string>(template: Template): UserUri<Template> {
-    return userUri(template, this.authid);
+    return userUri(template, this.authid, this.authrole);
   }
 
   /** Calls a procedure, and returns its first positional result. */
@@ -78,7 +82,7 @@ export class Client<C extends Contracts = NoContracts> {
     return (await this.#call(this.#scope, uri, request[0], request[1], request[2])).args[0];
   }
 
-  /** Calls a procedure, and returns all its results. An empty result has the `args` `[null]`. */
+  /** Calls a procedure, and returns all its results. */
   callForResult<Uri extends Uris<keyof C['procedures']>>(
     uri: Uri, ...request: Request<C['procedures'], Uri, CallOptions>
   ): Promise<ResultOf<C['procedures'], Uri>> {
@@ -90,9 +94,9 @@ export class Client<C extends Contracts = NoContracts> {
     topic: Uri, ...request: Request<C['topics'], Uri, PublishOptions>
   ): Promise<void> {
     const [args, kwargs, options] = request;
-    const length = measurePayload(args, kwargs);
+    checkPayload(args, kwargs);
     const session = await this.#awaitSession(this.#scope, DEFAULT_TIMEOUT_MS);
-    await session.request((wamp) => wamp.publish(topic, args, kwargs, { ...options, acknowledge: true }), length);
+    await session.publish(topic, args, kwargs, options);
   }
 
   /**
@@ -103,14 +107,9 @@ export class Client<C extends Contracts = NoContracts> {
   subscribe<Uri extends string, M extends Match = 'exact'>(
     topic: Uri, handler: (event: EventOf<C, Uri, M>) => unknown, options?: SubscribeOptions<M>,
   ): Promise<() => void> {
-    return this.#bind(topic, async (wamp, lifetime) => {
-      // If a handler unsubscribed while AutobahnJS delivers an event, the next handler would miss that event.
-      const onEvent: autobahn.SubscribeHandler = (args, kwargs, details) => queueMicrotask(() => {
-        if (!lifetime.reason) this.#notify(() => handler({ ...details, args, kwargs } as EventOf<C, Uri, M>));
-      });
-      const subscription = await wamp.subscribe(topic, onEvent, options);
-      return { remove: () => subscription.unsubscribe(), revoked: Reflect.get(subscription, 'on_unsubscribe') };
-    });
+    return this.#bind(topic, (session, lifetime) => session.subscribe(topic, (event) => {
+      if (!lifetime.reason) this.#notify(() => handler(event));
+    }, options));
   }
 
   /**
@@ -124,17 +123,11 @@ export class Client<C extends Contracts = NoContracts> {
     handler: (invocation: Invocation<C, Uri>) => Awaitable<FirstResult<C['procedures'], Uri> | ResultOf<C['procedures'], Uri>>,
     options?: RegisterOptions,
   ): Promise<() => void> {
-    return this.#bind(uri, async (wamp, _lifetime, session) => {
-      const registration = await wamp.register(uri, async (args, kwargs, details) => {
-        const response = await respond(session, () => handler({ ...details, args, kwargs } as Invocation<C, Uri>)).catch((error) => {
-          this.#report(error);
-          return new WampError('wamp.error.runtime_error');
-        });
-        if (response instanceof WampError) throw new autobahn.Error(response.error, response.args, response.kwargs);
-        return new autobahn.Result(response.args, response.kwargs);
-      }, options);
-      return { remove: () => registration.unregister(), revoked: Reflect.get(registration, 'on_unregister') };
-    }, options?.force_reregister);
+    const onInvocation = (invocation: Invocation<C, Uri>) => respond(() => handler(invocation)).catch((error) => {
+      this.#report(error);
+      return new WampError('wamp.error.runtime_error');
+    });
+    return this.#bind(uri, (session) => session.register(uri, onInvocation, options), options?.force_reregister);
   }
 
   /**
@@ -150,25 +143,26 @@ export class Client<C extends Contracts = NoContracts> {
       throw new TypeError("onGap must be 'fail', 'skip' or { reload }");
     }
     const scope = new Scope(this.#scope, options.signal);
-    const read = async (kwargs: object) =>
-      (await this.#call(scope, 'wamp.history.read', [topic], kwargs, { timeout: 0 })).args[0];
+    const read = this.#reader(scope, 'wamp.history.read', topic);
     return endOnReturn(scope, readHistory<EventOf<C, Uri, M> & { timestamp: string }>(scope, read, options, this.#report));
   }
 
   /**
-   * Makes this client's user a member of a topic, in this and all later sessions, or replaces its data. It waits for a
-   * connection, and retries temporary errors. If the router refuses the data, the previous data stays in force.
-   *
-   * Calls of `enter` and `leave` for one topic take effect in order. One that was not sent yet is replaced by the next,
-   * and shares its result.
+   * Makes this client's user a member of a topic, in this and all later sessions. It waits for a connection, and retries
+   * temporary errors. Each call has its own membership: the user stays until all have left, with the latest data of
+   * those that remain.
    */
-  async enter(topic: string, data: object = {}): Promise<void> {
-    return this.#setPresence(topic, JSON.stringify(data));
-  }
-
-  /** Undoes `enter`. The user stays a member while another of its clients has entered. */
-  leave(topic: string): Promise<void> {
-    return this.#setPresence(topic);
+  async enter(topic: string, data: object = {}): Promise<Membership> {
+    let left: Promise<void> | undefined;
+    const membership: Membership = {
+      update: async (next) => {
+        if (left) throw new Error(`This membership has left ${topic}`);
+        return this.#setPresence(topic, membership, JSON.stringify(next));
+      },
+      leave: () => left ??= this.#setPresence(topic, membership),
+    };
+    await membership.update(data);
+    return membership;
   }
 
   /**
@@ -177,9 +171,7 @@ export class Client<C extends Contracts = NoContracts> {
    */
   members(topic: string, options: { signal?: AbortSignal } = {}): AsyncGenerator<PresenceMember[], void> {
     const scope = new Scope(this.#scope, options.signal);
-    const read = async (kwargs: object) =>
-      (await this.#call(scope, 'wamp.presence.read', [topic], kwargs, { timeout: 0 })).args[0];
-    return endOnReturn(scope, readMembers(scope, read, this.#report));
+    return endOnReturn(scope, readMembers(scope, this.#reader(scope, 'wamp.presence.read', topic)));
   }
 
   /** Ends the session for good and fails pending requests. The user stays logged in. */
@@ -190,8 +182,21 @@ export class Client<C extends Contracts = NoContracts> {
   async #run(): Promise<void> {
     const { login } = this.#options;
     let refusedToken: string | undefined;
+    let endSession = () => {};
+    if (typeof document !== 'undefined') {
+      // A browser may keep the connection of a cached page open and answer pings, so its user would stay present.
+      this.#scope.listen(window, 'pagehide', () => {
+        this.#absence ??= new Scope(this.#scope);
+        endSession();
+      });
+      this.#scope.listen(window, 'pageshow', () => {
+        this.#absence?.end();
+        this.#absence = undefined;
+      });
+    }
     for (let failures = 0; !this.#scope.reason; failures++) {
       const session = new Session(this.#scope);
+      endSession = () => session.end(new WampError(NOT_CONNECTED, ['The user has left the page']));
       let token: string | undefined;
       try {
         token = await getToken(session, login, refusedToken);
@@ -209,7 +214,11 @@ export class Client<C extends Contracts = NoContracts> {
         }
       }
       if (!this.#scope.reason) this.#setStatus({ state: 'reconnecting', error: session.reason! });
-      await this.#scope.backOff(failures);
+      if (!this.#absence) await this.#scope.backOff(failures);
+      while (this.#absence && !this.#scope.reason) {
+        await new Promise((resolve) => this.#absence!.onEnd(resolve));
+        failures = 0;
+      }
     }
     this.#setStatus({ state: 'closed', error: this.#scope.reason });
   }
@@ -238,7 +247,7 @@ export class Client<C extends Contracts = NoContracts> {
   }
 
   async #call(parent: Scope, uri: string, args: unknown, kwargs: unknown, options: CallOptions = {}) {
-    const length = measurePayload(args, kwargs);
+    checkPayload(args, kwargs);
     const { signal, timeout = DEFAULT_TIMEOUT_MS, waitForCallee, ...others } = options;
     const scope = new Scope(parent, signal);
     const waiting = new Scope(scope);
@@ -249,7 +258,7 @@ export class Client<C extends Contracts = NoContracts> {
         const remaining = failures === 0 || timeout === 0 ? timeout : Math.max(1, Math.ceil(deadline - performance.now()));
         const session = await this.#awaitSession(scope, remaining);
         try {
-          return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope, length));
+          return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope));
         } catch (error) {
           if (!waitForCallee || !(error instanceof NoCalleeError)) throw error;
           await waiting.backOff(Math.min(failures, MAX_CALLEE_BACKOFFS));
@@ -262,9 +271,7 @@ export class Client<C extends Contracts = NoContracts> {
   }
 
   /** Creates a binding in each session. Only the first refusal is thrown; later ones are reported and retried. */
-  #bind(
-    uri: string, create: (wamp: autobahn.Session, lifetime: Scope, session: Session) => Promise<Binding>, isForced = false,
-  ): Promise<() => void> {
+  #bind(uri: string, create: (session: Session, lifetime: Scope) => Promise<Binding>, isForced = false): Promise<() => void> {
     const lifetime = new Scope(this.#scope);
     let isRestoring = false;
     return lifetime.wait(new Promise<() => void>((resolve) => {
@@ -272,11 +279,11 @@ export class Client<C extends Contracts = NoContracts> {
         const scope = new Scope(lifetime, session);
         for (let failures = 0; !scope.reason; failures++) {
           try {
-            const { remove, revoked } = await session.request<Binding>((wamp) => create(wamp, lifetime, session));
-            scope.onEnd(() => session.request(remove).catch(() => {})); // fails if it is gone already
+            const { remove, revoked } = await create(session, lifetime);
+            scope.onEnd(remove);
             isRestoring = true;
             resolve(() => lifetime.end());
-            // There is no reason if AutobahnJS has removed it along with another subscription to the same topic.
+            // There is no reason if it was removed along with another subscription to the same topic.
             const reason = await scope.wait(revoked);
             if (reason) this.#report(new Error(`The router has revoked ${uri}: ${reason}`));
             if (isForced) return; // two callees would replace each other forever
@@ -296,20 +303,25 @@ export class Client<C extends Contracts = NoContracts> {
     }));
   }
 
-  #setPresence(topic: string, json?: string): Promise<void> {
+  #reader(scope: Scope, procedure: string, topic: string): (kwargs: object) => Promise<any> {
+    const read = async (kwargs: object) => (await this.#call(scope, procedure, [topic], kwargs, { timeout: 0 })).args[0];
+    return retryingReader(scope, read, this.#report);
+  }
+
+  #setPresence(topic: string, owner: object, json?: string): Promise<void> {
     const existing = this.#presenceEntries.get(topic);
-    if (existing) return existing.set(json);
+    if (existing) return existing.set(owner, json);
     const entry = new PresenceEntry(this.#scope, topic);
     this.#presenceEntries.set(topic, entry);
     entry.onEnd(() => this.#presenceEntries.delete(topic));
     void entry.run(() => this.#awaitSession(entry, 0), this.#report);
-    return entry.set(json);
+    return entry.set(owner, json);
   }
 
   #setStatus(status: Status): void {
     const { onStatus } = this.#options;
     if (onStatus) this.#notify(() => onStatus(status));
-    else if (status.state === 'reconnecting') this.#report(status.error);
+    else if (status.state === 'reconnecting' && !this.#absence) this.#report(status.error);
   }
 
   /** Runs a callback of the application, whose failure must not stop the client. */
@@ -333,7 +345,7 @@ function endOnReturn<T>(scope: Scope, generator: AsyncGenerator<T, void>): Async
 }
 
 /** Runs a procedure, and returns the result or error for its caller. Throws what the caller must not or cannot get. */
-async function respond(session: Session, procedure: () => unknown): Promise<Result | WampError> {
+async function respond(procedure: () => unknown): Promise<Result | WampError> {
   let response: Result | WampError;
   try {
     const value = await procedure();
@@ -343,15 +355,12 @@ async function respond(session: Session, procedure: () => unknown): Promise<Resu
     if (!(error instanceof WampError) || error.error === NOT_CONNECTED) throw error;
     response = error;
   }
-  session.onSend(measurePayload(response.args, response.kwargs));
+  checkPayload(response.args, response.kwargs);
   return response;
 }
 
-/**
- * Returns the bytes of a payload in JSON. Throws if it cannot be sent, because AutobahnJS would drop the message with
- * an unhandled rejection.
- */
-function measurePayload(args: unknown = [], kwargs: unknown = {}): number {
+/** Throws if a payload cannot be sent. */
+function checkPayload(args: unknown = [], kwargs: unknown = {}): void {
   if (!Array.isArray(args)) throw new TypeError('args must be an array');
-  return new TextEncoder().encode(JSON.stringify([args, kwargs])).length;
+  JSON.stringify([args, kwargs]);
 }

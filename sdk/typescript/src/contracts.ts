@@ -40,6 +40,7 @@ export type Invocation<C extends Contracts, Uri> = {
   procedure: string;
   /** Present if the caller is disclosed. */
   caller_authid?: string;
+  caller_authrole?: string;
 };
 
 type Split<Uri> = Uri extends `${infer Head}.${infer Tail}` ? [Head, ...Split<Tail>] : [Uri];

@@ -2,6 +2,6 @@ export { browserLogin, type BrowserLogin, type BrowserLoginOptions } from './bro
 export { connect, type Client } from './client.js';
 export { Result, WampError } from './messages.js';
 export type * from './options.js';
-export type { PresenceMember } from './presence.js';
+export type { Membership, PresenceMember } from './presence.js';
 export type { Contracts, EventOf, Invocation } from './contracts.js';
 export { userUri } from './uri.js';

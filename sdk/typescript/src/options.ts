@@ -78,6 +78,8 @@ export interface HistoryOptions<M extends Match = Match> {
   start?: 'latest' | 'earliest';
   /** Instead of `start`: begins with up to this many of the latest events. */
   last?: number;
+  /** Called before the first event if there are fewer than `last`, and older ones may have been evicted from the log. */
+  onTruncated?(): void;
   /** Ends the iteration, also while it waits for an event. */
   signal?: AbortSignal;
   /**

@@ -1,24 +1,30 @@
 import { CONNECTION_LOST, hasUri, isTemporary } from './messages.js';
-import { retry } from './retry.js';
 import { Scope } from './scope.js';
 import type { Session } from './session.js';
 
 /** A user in a topic. The router supplies `authid`. The user supplies `data`, which is therefore untrusted. */
 export type PresenceMember = { authid: string; data: Record<string, unknown> };
 
+/** The result of `enter`. Its calls take effect in order. One that was not sent yet shares the result of the next. */
+export interface Membership {
+  /** Replaces the data. If the router refuses it, the previous data stays in force. */
+  update(data: object): Promise<void>;
+  /** Ends this membership. The user stays a member while it has another, in this or any other client. */
+  leave(): Promise<void>;
+}
+
 type Page = { reset: boolean; members: PresenceMember[]; left: string[]; more: boolean; position: string };
-type Waiter = { resolve(): void; reject(error: unknown): void };
+/** The data is JSON, which the application cannot modify. A change without it leaves the topic. */
+type Change = { owner: object; json?: string; resolve(): void; reject(error: unknown): void };
 
 /** Yields the whole list after each change that `read` gets from `wamp.presence.read`, until the scope ends. */
-export async function* readMembers(
-  scope: Scope, read: (kwargs: object) => Promise<Page>, onError: (error: unknown) => void,
-): AsyncGenerator<PresenceMember[], void> {
+export async function* readMembers(scope: Scope, read: (kwargs: object) => Promise<Page>): AsyncGenerator<PresenceMember[], void> {
   const members = new Map<string, PresenceMember>();
   let after: string | undefined;
   let hasChanged = false;
   try {
     while (!scope.reason) {
-      const page = await retry(scope, () => read({ after }), onError);
+      const page = await read({ after });
       if (page.reset) members.clear();
       for (const authid of page.left) members.delete(authid);
       for (const member of page.members) members.set(member.authid, member);
@@ -41,50 +47,53 @@ export async function* readMembers(
  * router has accepted last. The scope ends once the client has left the topic.
  */
 export class PresenceEntry extends Scope {
-  /** The data as JSON, which the application cannot modify. Undefined stands for being absent. */
-  #wanted?: string;
-  #accepted?: string;
-  /** The callers of `set` that have no result yet, oldest first. */
-  readonly #waiters: Waiter[] = [];
+  /** The accepted data of each membership. The router has the last. */
+  readonly #accepted = new Map<object, string>();
+  /** The changes that have no result yet, oldest first. */
+  readonly #changes: Change[] = [];
   #wake = () => {};
 
   constructor(parent: Scope, readonly topic: string) {
     super(parent);
   }
 
-  /** Enters with the data, or leaves without. A request that was not sent yet is replaced, and shares the result. */
-  set(json?: string): Promise<void> {
-    this.#wanted = json;
+  /** Sets the data of a membership, or ends it without data. */
+  set(owner: object, json?: string): Promise<void> {
     this.#wake();
-    return new Promise((resolve, reject) => this.reason ? reject(this.reason) : this.#waiters.push({ resolve, reject }));
+    return new Promise((resolve, reject) => this.reason ? reject(this.reason) : this.#changes.push({ owner, json, resolve, reject }));
   }
 
   /** Applies each change, and enters again in each new session, until the scope ends. */
   async run(awaitSession: () => Promise<Session>, onError: (error: unknown) => void): Promise<void> {
-    this.onEnd((reason) => this.#waiters.splice(0).forEach(({ reject }) => reject(reason)));
+    this.onEnd((reason) => this.#changes.splice(0).forEach(({ reject }) => reject(reason)));
     for (let failures = 0; !this.reason;) {
       const session = await awaitSession().catch(() => {}); // fails only when the scope ends
       if (!session) return;
-      const json = this.#wanted;
-      const count = this.#waiters.length;
+      // Only the changes of one membership are merged, so that a refusal does not affect another.
+      let count = 0;
+      while (count < this.#changes.length && this.#changes[count].owner === this.#changes[0].owner) count++;
+      const change: Change | undefined = this.#changes[count - 1];
+      if (change && change.json === undefined) this.#accepted.delete(change.owner);
       try {
-        await this.#send(session, json);
-        this.#accepted = json;
-        this.#waiters.splice(0, count).forEach(({ resolve }) => resolve());
+        await this.#send(session, change?.json ?? [...this.#accepted.values()].at(-1));
+        if (change?.json !== undefined) {
+          this.#accepted.delete(change.owner); // moves it to the end
+          this.#accepted.set(change.owner, change.json);
+        }
+        this.#changes.splice(0, count).forEach(({ resolve }) => resolve());
         failures = 0;
       } catch (error) {
         if (this.reason) return;
-        if (count === 0 || isTemporary(error)) {
+        if (!change || isTemporary(error)) {
           if (!hasUri(error, CONNECTION_LOST)) onError(new Error(`Cannot enter or leave ${this.topic} yet`, { cause: error }));
           await this.backOff(failures++);
           continue;
         }
-        this.#waiters.splice(0, count).forEach(({ reject }) => reject(error));
-        if (this.#waiters.length === 0) this.#wanted = this.#accepted;
-        if (this.#wanted !== undefined) continue; // this session may not have entered yet
+        this.#changes.splice(0, count).forEach(({ reject }) => reject(error));
+        if (this.#accepted.size > 0) continue; // this session may not have entered yet
       }
-      if (this.#waiters.length > 0) continue;
-      if (this.#wanted === undefined) return this.end();
+      if (this.#changes.length > 0) continue;
+      if (this.#accepted.size === 0) return this.end();
       const idle = new Scope(this, session);
       this.#wake = () => idle.end();
       await new Promise((resolve) => idle.onEnd(resolve));
@@ -93,7 +102,6 @@ export class PresenceEntry extends Scope {
 
   #send(session: Session, json?: string): Promise<unknown> {
     if (json === undefined) return session.call('wamp.presence.leave', [this.topic]);
-    const length = new TextEncoder().encode(json).length;
-    return session.call('wamp.presence.enter', [this.topic, JSON.parse(json)], {}, {}, undefined, length);
+    return session.call('wamp.presence.enter', [this.topic, JSON.parse(json)]);
   }
 }

@@ -1,4 +1,3 @@
-import autobahn from '#autobahn';
 import { CONNECTION_LOST, hasUri, NoCalleeError, NOT_CONNECTED, Result, TOO_LARGE, WampError } from './messages.js';
 import type { ClientOptions, Login } from './options.js';
 import { Scope } from './scope.js';
@@ -8,13 +7,31 @@ const PING_INTERVAL_MS = 15_000;
 const PING_TIMEOUT_MS = 10_000;
 const MIN_RENEWAL_DELAY_MS = 250;
 // WebSocket status codes (RFC 6455, section 7.4.1).
+const CLOSE_NORMAL = 1000;
 const CLOSE_ABNORMAL = 1006;
 const CLOSE_TOO_BIG = 1009;
-/** The type of the WAMP message `[ERROR, type, request, details, uri, args, kwargs]`. */
-const ERROR = 8;
 
-// AutobahnJS would warn on each disconnect that it does not reconnect.
-Object.assign(autobahn.log, { warn() {} });
+const HELLO = 1, WELCOME = 2, ABORT = 3, CHALLENGE = 4, AUTHENTICATE = 5, GOODBYE = 6, ERROR = 8;
+const PUBLISH = 16, PUBLISHED = 17, SUBSCRIBE = 32, SUBSCRIBED = 33, UNSUBSCRIBE = 34, UNSUBSCRIBED = 35, EVENT = 36;
+const CALL = 48, CANCEL = 49, RESULT = 50;
+const REGISTER = 64, REGISTERED = 65, UNREGISTER = 66, UNREGISTERED = 67, INVOCATION = 68, YIELD = 70;
+
+const ROLES = {
+  caller: { features: { caller_identification: true, call_canceling: true, call_timeout: true } },
+  callee: {
+    features: { caller_identification: true, pattern_based_registration: true, shared_registration: true, registration_revocation: true },
+  },
+  publisher: { features: { publisher_identification: true, publisher_exclusion: true, subscriber_blackwhite_listing: true } },
+  subscriber: { features: { publisher_identification: true, pattern_based_subscription: true, subscription_revocation: true } },
+};
+
+/** A subscription or registration in one session. `revoked` has a reason if the router has removed it unasked. */
+export type Binding = { remove(): void; revoked: Promise<string | undefined> };
+/** Receives the details of an event or invocation, together with its `args` and `kwargs`. */
+type Handler<T> = (message: any) => T;
+type Receiver<T> = { uri: string; handler: Handler<T>; revoke(reason?: string): void };
+/** The router gives the same ID to all subscriptions of a session to one topic. */
+type Receivers<T> = Map<number, Set<Receiver<T>>>;
 
 export async function getToken(scope: Scope, login?: Login, stale?: string): Promise<string | undefined> {
   if (!login?.token) return undefined;
@@ -23,123 +40,86 @@ export async function getToken(scope: Scope, login?: Login, stale?: string): Pro
   return token;
 }
 
-/**
- * Opens a connection. If that fails, the WebSocket of Node.js 22 fires only `error`. AutobahnJS neither handles that
- * event nor exposes the socket, so the class is replaced while it creates one.
- */
-function openConnection(connection: autobahn.Connection, onClose: () => boolean): void {
-  connection.onclose = onClose;
-  const original = globalThis.WebSocket;
-  if (!original || typeof document !== 'undefined') return connection.open();
-  globalThis.WebSocket = class extends original {
-    constructor(url: string | URL, protocols?: string | string[]) {
-      super(url, protocols);
-      this.onerror = onClose;
-    }
-  };
-  try {
-    connection.open();
-  } finally {
-    globalThis.WebSocket = original;
-  }
-}
-
-/** One connection with its WAMP session. Ending the scope closes both. */
+/** One connection with its WAMP session, in JSON over WebSocket. Ending the scope closes both. */
 export class Session extends Scope {
   authid = '';
-  #wamp!: autobahn.Session;
-  /** The length of the largest payload sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
+  authrole = '';
+  #socket!: WebSocket;
+  #lastRequest = 0;
+  /** The receivers of responses, by request ID. */
+  readonly #pending = new Map<number, (response: any[]) => void>();
+  readonly #subscriptions: Receivers<void> = new Map();
+  readonly #registrations: Receivers<Promise<Result | WampError>> = new Map();
+  /** The length of the largest message sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
   #maxLength = 0;
-  /** The `kwargs` objects of the errors that have the detail `x_no_callee`. */
-  readonly #noCalleeKwargs = new WeakSet<object>();
 
   async open({ url, realm, login }: ClientOptions, token?: string): Promise<void> {
-    const connection = new autobahn.Connection({
-      url,
-      realm,
-      authmethods: [login?.authmethod ?? 'anonymous'],
-      authid: login?.authid,
-      authextra: login?.authextra,
-      // The declarations of AutobahnJS lack native promises.
-      onchallenge: (_session, _method, extra) => (token ?? login?.onChallenge?.(extra) ?? '') as string,
-      protocols: ['wamp.2.json'],
-      use_es6_promises: true,
-      on_user_error: (error) => error instanceof Error && this.end(error), // from onchallenge
-    });
-    const welcome = new Promise<{ authid: string }>((resolve) => {
-      connection.onopen = (_session, details) => resolve(details);
-    });
-    const onClose = () => {
-      this.end(new WampError(NOT_CONNECTED, [`No connection to ${url}`]));
-      return true; // turns off the retries of AutobahnJS
+    // @ts-expect-error: ws has no types. Only Node.js 20 lacks the global class.
+    const Socket: typeof WebSocket = globalThis.WebSocket ?? (await import('ws')).default;
+    if (this.reason) throw this.reason;
+    const socket = this.#socket = new Socket(url, 'wamp.2.json');
+    let goodbye: string | undefined;
+    let violation: WampError | undefined;
+    socket.onopen = () => {
+      const { authmethod = 'anonymous', authid, authextra } = login ?? {};
+      this.#send([HELLO, realm, { roles: ROLES, authmethods: [authmethod], authid, authextra }]);
     };
-    openConnection(connection, onClose);
-    if (!connection.session) throw this.reason;
-    this.#wamp = connection.session;
-    const transport = connection.transport as unknown as { onmessage(message: any[]): void; onclose(event: { code?: number }): void };
-    // AutobahnJS drops the details of an error, but keeps its kwargs object.
-    const handleMessage = transport.onmessage;
-    transport.onmessage = (message) => {
-      if (message[0] === ERROR && message[3]?.x_no_callee === true) this.#noCalleeKwargs.add(message[6] ??= {});
-      handleMessage(message);
-    };
-    // AutobahnJS passes the status code only this far, and drops the text that comes with it.
-    const closeConnection = transport.onclose;
-    transport.onclose = (event) => {
-      if (event.code === CLOSE_TOO_BIG) {
-        this.end(new WampError(TOO_LARGE, ['The router has closed the connection, because a message exceeds its size limit']));
-      } else if (event.code && event.code !== CLOSE_ABNORMAL) {
-        this.end(new WampError(NOT_CONNECTED, [`${url} has closed the connection with status code ${event.code}`]));
-      }
-      closeConnection(event);
-    };
-    this.#wamp.onleave = (reason, details) => this.end(new WampError(reason, [details.message]));
+    socket.onclose = ({ code }) => this.end(violation && code !== CLOSE_TOO_BIG ? violation : closeError(url, code));
+    // If the connection fails, the WebSocket of Node.js 22 fires no close event.
+    socket.onerror = () => this.end(closeError(url));
     this.onEnd(() => {
-      // A stalled connection may recover, and deliver events that the next session gets too.
-      Object.assign(connection.transport, { onmessage() {} });
-      if (connection.isConnected && connection.isOpen) connection.close();
-      // A dead peer never answers GOODBYE.
-      setTimeout(() => connection.isConnected && connection.transport.close(1000), 0);
+      if (goodbye) socket.send(JSON.stringify([GOODBYE, {}, goodbye]));
+      socket.close(CLOSE_NORMAL);
     });
-    const timeoutError = () => new WampError(NOT_CONNECTED, [`No response from ${url}`]);
-    this.authid = (await this.wait(welcome, LOGIN_TIMEOUT_MS, timeoutError)).authid;
-  }
-
-  /** Records the length of a payload that is being sent. */
-  onSend(length: number): void {
-    this.#maxLength = Math.max(this.#maxLength, length);
-  }
-
-  /**
-   * Sends a request, which fails when the session ends. AutobahnJS would leave it pending.
-   *
-   * @param length the size of its payload in bytes
-   */
-  async request<T>(send: (wamp: autobahn.Session) => unknown, length = 0): Promise<T> {
-    if (this.reason) throw new WampError(NOT_CONNECTED, [this.reason.message]);
-    this.onSend(length);
-    try {
-      return await this.wait(send(this.#wamp)) as T;
-    } catch (error) {
-      if (error instanceof autobahn.Error) {
-        const type = this.#noCalleeKwargs.has(error.kwargs) ? NoCalleeError : WampError;
-        throw new type(error.error, error.args, error.kwargs);
-      }
-      const reason = this.reason as Error | undefined;
-      if (!reason) throw error;
-      if (hasUri(reason, TOO_LARGE) && length > 0 && length === this.#maxLength) throw reason;
-      throw new WampError(CONNECTION_LOST, [`The connection was lost before the response. ${reason.message}`]);
-    }
+    const welcome = new Promise<void>((resolve) => {
+      const receive = async (message: any[]) => {
+        const [type, first, second] = message;
+        if (type === CHALLENGE) {
+          this.#send([AUTHENTICATE, token ?? await login?.onChallenge?.(second) ?? '', {}]);
+        } else if (type === WELCOME) {
+          ({ authid: this.authid, authrole: this.authrole } = second);
+          goodbye = 'wamp.close.normal';
+          this.#maxLength = 0;
+          resolve();
+        } else if (type === ABORT || type === GOODBYE) {
+          goodbye = type === GOODBYE ? 'wamp.close.goodbye_and_out' : undefined;
+          const error = new WampError(second, [first.message]);
+          // The router closes the connection next, and only its status code shows whether a message was too large.
+          if (second === 'wamp.error.protocol_violation') violation = error;
+          else this.end(error);
+        } else {
+          await this.#dispatch(message);
+        }
+      };
+      // A stalled connection may recover after the end, and deliver events that the next session gets too.
+      socket.onmessage = async ({ data }) => {
+        try {
+          if (!this.reason) await receive(JSON.parse(data));
+        } catch (error) {
+          this.end(error as Error);
+        }
+      };
+    });
+    await this.wait(welcome, LOGIN_TIMEOUT_MS, () => new WampError(NOT_CONNECTED, [`No response from ${url}`]));
   }
 
   /** Calls a procedure, and cancels the call if `scope` ends first. */
-  async call(uri: string, args: unknown = [], kwargs: unknown = {}, options = {}, scope?: Scope, length = 0): Promise<Result<any, any>> {
-    const result = await this.request((wamp) => {
-      const call = wamp.call(uri, args, kwargs, options) as unknown as Promise<unknown> & { cancel(options: object): void };
-      // With any other mode, AutobahnJS takes the router's response for a protocol violation.
-      return call.finally(scope?.onEnd(() => this.reason || call.cancel({ mode: 'kill' })));
-    }, length);
-    return result instanceof autobahn.Result ? new Result(result.args, result.kwargs) : new Result([result], {});
+  call(uri: string, args?: unknown, kwargs?: unknown, options = {}, scope?: Scope): Promise<Result<any, any>> {
+    const result = this.#request(CALL, [options, uri, ...payload(args, kwargs)], ([, , , args = [], kwargs = {}]) => new Result(args, kwargs));
+    const id = this.#lastRequest;
+    return result.finally(scope?.onEnd(() => this.#pending.has(id) && this.#send([CANCEL, id, { mode: 'kill' }])));
+  }
+
+  publish(topic: string, args: unknown, kwargs: unknown, options = {}): Promise<void> {
+    return this.#request(PUBLISH, [{ ...options, acknowledge: true }, topic, ...payload(args, kwargs)], () => {});
+  }
+
+  subscribe(topic: string, handler: Handler<void>, options = {}): Promise<Binding> {
+    return this.#request(SUBSCRIBE, [options, topic], ([, , id]) => this.#bind(this.#subscriptions, UNSUBSCRIBE, id, topic, handler));
+  }
+
+  register(uri: string, handler: Handler<Promise<Result | WampError>>, options = {}): Promise<Binding> {
+    return this.#request(REGISTER, [options, uri], ([, , id]) => this.#bind(this.#registrations, UNREGISTER, id, uri, handler));
   }
 
   /** Ends the session if the router stops responding. A page cannot send or see WebSocket pings. */
@@ -179,4 +159,87 @@ export class Session extends Scope {
       }
     }
   }
+
+  /** Returns the length of the message in bytes. */
+  #send(message: unknown[]): number {
+    const text = JSON.stringify(message);
+    const { length } = new TextEncoder().encode(text);
+    this.#maxLength = Math.max(this.#maxLength, length);
+    if (!this.reason) this.#socket.send(text);
+    return length;
+  }
+
+  /**
+   * Sends a request, which fails when the session ends.
+   *
+   * @param onResponse runs before the next message is handled, which may be the first event of a subscription
+   */
+  async #request<T>(type: number, fields: unknown[], onResponse: (response: any[]) => T): Promise<T> {
+    if (this.reason) throw new WampError(NOT_CONNECTED, [this.reason.message]);
+    const length = this.#send([type, this.#lastRequest + 1, ...fields]);
+    const id = ++this.#lastRequest;
+    try {
+      return await this.wait(new Promise<T>((resolve, reject) => this.#pending.set(id, (response) => {
+        if (response[0] !== ERROR) return resolve(onResponse(response));
+        const [, , , details, uri, args, kwargs] = response;
+        reject(new (details.x_no_callee === true ? NoCalleeError : WampError)(uri, args, kwargs));
+      })));
+    } catch (error) {
+      const reason = this.reason as Error | undefined;
+      if (!reason || error !== reason || hasUri(error, TOO_LARGE) && length === this.#maxLength) throw error;
+      throw new WampError(CONNECTION_LOST, [`The connection was lost before the response. ${reason.message}`]);
+    }
+  }
+
+  async #dispatch(message: any[]): Promise<void> {
+    const [type, id, second, details, args = [], kwargs = {}] = message;
+    if (type === EVENT) {
+      for (const { uri, handler } of this.#subscriptions.get(id) ?? []) handler({ topic: uri, ...details, publication: second, args, kwargs });
+    } else if (type === INVOCATION) {
+      const [callee] = this.#registrations.get(second) ?? [];
+      const response = await callee?.handler({ procedure: callee.uri, ...details, args, kwargs }) ?? new WampError('wamp.error.unavailable');
+      const head = response instanceof WampError ? [ERROR, INVOCATION, id, {}, response.error] : [YIELD, id, {}];
+      this.#send([...head, ...payload(response.args, response.kwargs)]);
+    } else if (type === UNSUBSCRIBED && id === 0) {
+      revoke(this.#subscriptions, second.subscription, second.reason ?? 'no reason given');
+    } else if (type === UNREGISTERED && id === 0) {
+      revoke(this.#registrations, second.registration, second.reason ?? 'no reason given');
+    } else if ([ERROR, RESULT, PUBLISHED, SUBSCRIBED, UNSUBSCRIBED, REGISTERED, UNREGISTERED].includes(type)) {
+      const request = type === ERROR ? second : id;
+      this.#pending.get(request)?.(message);
+      this.#pending.delete(request);
+    }
+  }
+
+  #bind<T>(table: Receivers<T>, removal: number, id: number, uri: string, handler: Handler<T>): Binding {
+    const receivers = table.get(id) ?? new Set();
+    let receiver: Receiver<T>;
+    const revoked = new Promise<string | undefined>((resolve) => receivers.add(receiver = { uri, handler, revoke: resolve }));
+    table.set(id, receivers);
+    const remove = () => {
+      if (receivers.size > 1) receivers.delete(receiver);
+      // The request also removes a subscription to the same topic that is confirmed meanwhile. It fails if the ID is gone.
+      else if (receivers.has(receiver)) this.#request(removal, [id], () => revoke(table, id)).catch(() => {});
+    };
+    return { remove, revoked };
+  }
+}
+
+function revoke<T>(table: Receivers<T>, id: number, reason?: string): void {
+  table.get(id)?.forEach((receiver) => receiver.revoke(reason));
+  table.get(id)?.clear();
+  table.delete(id);
+}
+
+/** Returns the last fields of a message, which omits empty arguments. */
+function payload(args: unknown = [], kwargs?: unknown): unknown[] {
+  return Object.keys(kwargs ?? {}).length > 0 ? [args, kwargs] : (args as unknown[]).length > 0 ? [args] : [];
+}
+
+function closeError(url: string, code?: number): WampError {
+  if (code === CLOSE_TOO_BIG) {
+    return new WampError(TOO_LARGE, ['The router has closed the connection, because a message exceeds its size limit']);
+  }
+  const hasStatus = code && code !== CLOSE_ABNORMAL;
+  return new WampError(NOT_CONNECTED, [hasStatus ? `${url} has closed the connection with status code ${code}` : `No connection to ${url}`]);
 }

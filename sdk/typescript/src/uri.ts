@@ -1,8 +1,10 @@
-export type UserUri<Template> = Template extends `${infer A}{authid}${infer B}` ? `${A}${string}${B}` : Template;
+export type UserUri<Template> = Template extends `${infer A}{${infer _Name}}${infer B}` ? `${A}${string}${UserUri<B>}` : Template;
 
-/** Replaces `{authid}` with the name of a user, escaped as the router does for a grant. */
-export function userUri<Template extends string>(template: Template, authid: string): UserUri<Template> {
-  if (!authid) throw new TypeError(`No user name for ${template}. Does the realm disclose callers?`);
-  const component = authid.replace(/[#%\p{White_Space}\x1c-\x1f]/gu, encodeURIComponent).replaceAll('.', '%2E');
-  return template.split('{authid}').join(component) as UserUri<Template>;
+/** Replaces `{authid}` and `{group}` with the names of a user and its group, escaped as the router does for a grant. */
+export function userUri<Template extends string>(template: Template, authid?: string, group?: string): UserUri<Template> {
+  return template.replace(/\{(authid|group)\}/g, (placeholder, kind) => {
+    const name = kind === 'authid' ? authid : group;
+    if (!name) throw new TypeError(`No name for ${placeholder} in ${template}. Does the realm disclose callers?`);
+    return name.replace(/[#%\p{White_Space}\x1c-\x1f]/gu, encodeURIComponent).replaceAll('.', '%2E');
+  }) as UserUri<Template>;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { userUri, WampError } from '@patchbay/client';
 import {
-  CALL, CANCEL, ERROR, EVENT, failWith, FakeRouter, inTurn, INVOCATION, REGISTER, RESULT, SUBSCRIBE, UNSUBSCRIBE,
+  ABORT, CALL, CANCEL, ERROR, EVENT, failWith, FakeRouter, inTurn, INVOCATION, REGISTER, RESULT, SUBSCRIBE, UNREGISTER, UNSUBSCRIBE, YIELD,
 } from './fake-router.js';
 
 const RENEW = 'wamp.session.renew';
@@ -17,6 +17,7 @@ const positions = (router) => router.messages(CALL, READ).map((call) => call[5].
 test('escapes user names', () => {
   assert.equal(userUri('u.{authid}.x', 'a.b#c%d é$&\u00a0'), 'u.a%2Eb%23c%25d%20é$&%C2%A0.x');
   assert.equal(userUri('{authid}', '\x1c\x85\ufeff'), '%1C%C2%85\ufeff', 'whitespace as the router defines it');
+  assert.equal(userUri('{group}.{authid}', '{group}', 'a.b'), 'a%2Eb.{group}');
   assert.throws(() => userUri('u.{authid}.', undefined), /disclose/);
 });
 
@@ -64,6 +65,7 @@ routerTest('blames the largest request if the router closes the connection becau
   const large = assert.rejects(client.publish('topic', ['€'.repeat(100)]),
     { error: 'wamp.error.payload_size_exceeded', message: /size limit/ });
   await router.advance(1);
+  router.socket.deliver(ABORT, {}, 'wamp.error.protocol_violation');
   router.socket.close(1009);
   await Promise.all([other, large, router.advance(1)]);
   assert.deepEqual(statuses, [undefined, 'wamp.error.payload_size_exceeded', undefined]);
@@ -89,12 +91,10 @@ routerTest('checks the connection as soon as a page wakes up', async (router) =>
 });
 
 routerTest('reconnects after an error that no close event follows', async (router) => {
-  const original = WebSocket;
   await router.connect();
   router.socket.onerror();
   await router.advance(1);
   assert.equal(router.sockets.length, 2);
-  assert.equal(WebSocket, original);
 });
 
 routerTest('stays closed', async (router) => {
@@ -160,6 +160,22 @@ routerTest('keeps a subscription that overlaps with the removal of another', asy
   router.socket.deliver(EVENT, 1, 1, {});
   await router.advance(1);
   assert.equal(handler.mock.callCount(), 1);
+});
+
+routerTest('restores a subscription and a registration that the router has revoked', async (router) => {
+  router.responders.uri = inTurn(1, 2, 3, 4);
+  const client = await router.connect();
+  const seen = [];
+  await client.subscribe('uri', ({ topic, publication }) => seen.push(topic + publication));
+  await client.register('uri', ({ procedure, caller_authrole }) => procedure + caller_authrole);
+  router.socket.deliver(UNSUBSCRIBE + 1, 0, { subscription: 1, reason: 'first' });
+  router.socket.deliver(UNREGISTER + 1, 0, { registration: 2, reason: 'second' });
+  await router.advance(1);
+  for (const id of [1, 3]) router.socket.deliver(EVENT, id, id, {});
+  router.socket.deliver(INVOCATION, 7, 4, { caller_authrole: '!' });
+  await router.advance(1);
+  assert.deepEqual([seen, router.messages(YIELD)], [['uri3'], [[YIELD, 7, {}, ['uri!']]]]);
+  assert.match(router.errors.join(), /first.*second/);
 });
 
 routerTest('delivers an event to all handlers while one unsubscribes', async (router) => {
@@ -238,6 +254,16 @@ routerTest('asks for the latest events only at the start', async (router) => {
   assert.deepEqual(router.messages(CALL, READ).map((call) => call[5]), [{ last: 20 }, { after: 'a' }]);
 });
 
+routerTest('reports that older events may have been evicted, also if none is left', async (router) => {
+  router.responders[READ] = inTurn({ ...page('a', 1), truncated: false }, { ...page('a'), truncated: true }, page('b', 1));
+  const client = await router.connect();
+  const onTruncated = router.t.mock.fn();
+  for (const count of [0, 1]) {
+    await client.history('topic', { last: 20, onGap: 'fail', onTruncated }).next();
+    assert.equal(onTruncated.mock.callCount(), count);
+  }
+});
+
 routerTest('fails or skips at a gap as chosen', async (router) => {
   router.responders[READ] = inTurn(gap, gap, page('b', 1));
   const client = await router.connect();
@@ -252,7 +278,7 @@ routerTest('loads the state after taking a position, at the start and at a gap',
   router.responders.list = inTurn(failWith('wamp.error.no_such_procedure'), [], []);
   const client = await router.connect();
   await Promise.all([client.history('topic', { onGap: { reload: () => client.call('list') } }).next(), router.advance(2)]);
-  assert.deepEqual(router.messages(CALL).map((call) => call[5].after ?? call[3]), [READ, 'list', 'list', 'a', 'list', 'end']);
+  assert.deepEqual(router.messages(CALL).map((call) => call[5]?.after ?? call[3]), [READ, 'list', 'list', 'a', 'list', 'end']);
 });
 
 routerTest('ends a waiting iteration on abort, return and close', async (router) => {

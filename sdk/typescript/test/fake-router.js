@@ -2,7 +2,7 @@ import { connect } from '@patchbay/client';
 
 export const [HELLO, WELCOME, ABORT, CHALLENGE, AUTHENTICATE, ERROR] = [1, 2, 3, 4, 5, 8];
 export const [SUBSCRIBE, UNSUBSCRIBE, EVENT] = [32, 34, 36];
-export const [CALL, CANCEL, RESULT, REGISTER, UNREGISTER, INVOCATION] = [48, 49, 50, 64, 66, 68];
+export const [CALL, CANCEL, RESULT, REGISTER, UNREGISTER, INVOCATION, YIELD] = [48, 49, 50, 64, 66, 68, 70];
 
 /** Replaces the WebSocket and the timers, so that a test controls the router's messages and the time. */
 export class FakeRouter {
@@ -27,7 +27,7 @@ export class FakeRouter {
       return timer;
     };
     globalThis.clearTimeout = (timer) => this.#timers.delete(timer);
-    t.mock.method(Math, 'random', () => 0.6); // AutobahnJS loops forever with 0.5
+    t.mock.method(Math, 'random', () => 0.6);
     const router = this;
     globalThis.WebSocket = class {
       protocol = 'wamp.2.json';
@@ -45,8 +45,9 @@ export class FakeRouter {
         this.onmessage({ data: JSON.stringify(message) });
       }
       close(code) {
-        if (!this.isSilent) this.onclose({ code });
+        if (this.isSilent) return;
         this.isSilent = true;
+        this.onclose({ code });
       }
     };
   }

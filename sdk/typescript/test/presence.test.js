@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { CALL, CANCEL, failWith, FakeRouter, inTurn } from './fake-router.js';
+import { CALL, CANCEL, failWith, FakeRouter, inTurn, SUBSCRIBE } from './fake-router.js';
 
 const [ENTER, LEAVE, READ] = ['enter', 'leave', 'read'].map((name) => `wamp.presence.${name}`);
+const HISTORY = 'wamp.history.read';
 const routerTest = (name, body) => test(name, (t) => body(new FakeRouter(t)));
 const ok = () => true;
 const denied = failWith('wamp.error.not_authorized');
@@ -22,12 +23,13 @@ async function reconnect(router) {
 routerTest('enters each session with the latest data until it leaves', async (router) => {
   Object.assign(router.responders, { [ENTER]: ok, [LEAVE]: ok });
   const client = await router.connect();
-  await client.enter('room', { name: 'a' });
+  const membership = await client.enter('room', { name: 'a' });
   const data = { name: 'b' };
-  await client.enter('room', data);
+  await membership.update(data);
   data.name = 'modified';
   await reconnect(router);
-  await client.leave('room');
+  await membership.leave();
+  await assert.rejects(membership.update(data), /has left/);
   await reconnect(router);
   await client.enter('room', { name: 'c' });
   assert.deepEqual(requests(router), ['a', 'b', 'b', 'leave', 'c']);
@@ -37,22 +39,79 @@ routerTest('enters each session with the latest data until it leaves', async (ro
 routerTest('sends only the last of the changes without a connection', async (router) => {
   Object.assign(router.responders, { [ENTER]: ok, [LEAVE]: ok });
   const client = await router.connect();
-  await client.enter('room', { name: 'a' });
+  const membership = await client.enter('room', { name: 'a' });
   router.socket.close();
-  await Promise.all([client.leave('room'), client.enter('room', { name: 'b' }), client.enter('room', { name: 'c' }), router.advance(1)]);
+  await Promise.all([membership.update({ name: 'b' }), membership.update({ name: 'c' }), router.advance(1)]);
   assert.deepEqual(requests(router), ['a', 'c']);
 });
 
 routerTest('applies a change that is made while a request is pending', async (router) => {
   const client = await router.connect();
   let left;
-  router.responders[ENTER] = () => left = client.leave('room');
+  router.responders[ENTER] = inTurn(true, () => left = membership.leave());
   router.responders[LEAVE] = ok;
-  await client.enter('room', { name: 'a' });
+  const membership = await client.enter('room', { name: 'a' });
+  await membership.update({ name: 'b' });
   await left;
   await reconnect(router);
-  assert.deepEqual(requests(router), ['a', 'leave']);
+  assert.deepEqual(requests(router), ['a', 'b', 'leave']);
 });
+
+routerTest('stays until the last membership leaves, with the latest data of the others', async (router) => {
+  router.responders[ENTER] = ([, { name }]) => name === 'bad' ? denied() : true;
+  router.responders[LEAVE] = ok;
+  const client = await router.connect();
+  const [a, refused, b] = ['a', 'bad', 'b'].map((name) => client.enter('room', { name }));
+  await assert.rejects(refused, { error: 'wamp.error.not_authorized' });
+  await (await a).update({ name: 'a2' });
+  await (await a).leave();
+  await (await a).leave();
+  await reconnect(router);
+  await (await b).leave();
+  assert.deepEqual(requests(router), ['a', 'bad', 'b', 'a2', 'b', 'b', 'leave']);
+});
+
+routerTest('disconnects while the page is in the back/forward cache, and then restores everything', async (router) => {
+  globalThis.window = globalThis.document = new EventTarget();
+  router.t.after(() => delete globalThis.document);
+  Object.assign(router.responders, {
+    [ENTER]: ok, [READ]: inTurn(page('m', 'a')), [HISTORY]: inTurn({ position: 'h', events: [] }), topic: () => 1,
+  });
+  const client = await router.connect({ onStatus: undefined });
+  await client.enter('room', { name: 'a' });
+  await client.subscribe('topic', () => {});
+  const members = client.members('room');
+  await members.next();
+  members.next();
+  client.history('room', { onGap: 'fail' }).next();
+  await router.advance(1);
+  for (const sessions of [1, 2]) {
+    window.dispatchEvent(new Event('pagehide'));
+    assert.ok(router.socket.isSilent, 'closes before the page is frozen');
+    await router.advance(60);
+    assert.equal(router.sockets.length, sessions);
+    router.received = [];
+    window.dispatchEvent(new Event('pageshow'));
+    await router.advance(2);
+    assert.deepEqual([READ, HISTORY].map((uri) => router.messages(CALL, uri)[0][5].after), ['m', 'h']);
+    assert.deepEqual([requests(router), router.messages(SUBSCRIBE).length], [['a'], 1]);
+  }
+  assert.deepEqual(router.errors, []);
+});
+
+for (const [uri, open] of [[READ, (client) => client.members('room')], [HISTORY, (client) => client.history('room', { onGap: 'fail' })]]) {
+  routerTest(`${uri} fails on a refusal at first, and survives later ones`, async (router) => {
+    const next = page('1', 'a', { events: [{}] });
+    router.responders[uri] = inTurn(denied, next, denied, () => router.socket.close(), failWith('wamp.error.history_unavailable'), next);
+    const client = await router.connect();
+    await assert.rejects(open(client).next(), { error: 'wamp.error.not_authorized' });
+    const values = open(client);
+    await values.next();
+    const [{ done }] = await Promise.all([values.next(), router.advance(5)]);
+    assert.equal(done, false);
+    assert.equal(router.errors.at(-1).error, 'wamp.error.history_unavailable');
+  });
+}
 
 routerTest('rejects a refused entry, and keeps the previous data', async (router) => {
   router.responders[ENTER] = ([, { name }]) => name === 'bad' ? denied() : true;
@@ -109,10 +168,8 @@ routerTest('yields only complete and changed member lists, across sessions', asy
   assert.deepEqual(router.messages(CALL, READ).map((call) => call[5]?.after), [undefined, ...'12344456']);
 });
 
-routerTest('ends a member list on a refusal, abort, return and close', async (router) => {
-  router.responders[READ] = inTurn(denied);
+routerTest('ends a member list on abort, return and close', async (router) => {
   const client = await router.connect();
-  await assert.rejects(client.members('room').next(), { error: 'wamp.error.not_authorized' });
   for (const stop of [(_, controller) => controller.abort(), (lists) => lists.return(), () => client.close()]) {
     const controller = new AbortController();
     const lists = client.members('room', { signal: controller.signal });

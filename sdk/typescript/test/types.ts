@@ -49,7 +49,8 @@ client.publish('user.ann.saved', [], { id: 1 });
 // @ts-expect-error: no choice for a gap
 client.history('log.a', {});
 
-client.enter('room', { name: 'Ann' });
+(await client.enter('room', { name: 'Ann' })).leave();
+client.publish(client.userUri('user.{group}.deleted'), [], { id: 1 });
 for await (const [{ authid, data }] of client.members('room')) {
   authid satisfies string;
   // @ts-expect-error: another user has chosen it

@@ -33,13 +33,12 @@ final class PageShell implements AutoCloseable {
             "npm() { [ \"$*\" = install ] && ln -s '%s' node_modules; }\n"
                     .formatted(Path.of("node_modules").toAbsolutePath());
 
-    /** Like {@link #LINK_NODE_MODULES}, and also compiles the workspace {@code patchbay-client}. */
+    /** Like {@link #LINK_NODE_MODULES}, and also links the workspace {@code patchbay-client}. */
     static final String INSTALL_CLIENT_OFFLINE =
             """
             npm() {
                 mkdir -p node_modules/@patchbay && ln -s '%s'/{*,.bin} node_modules &&
-                    ln -s ../../patchbay-client node_modules/@patchbay/client &&
-                    command npm --prefix patchbay-client run prepare
+                    ln -s ../../patchbay-client node_modules/@patchbay/client
             }
             """
                     .formatted(Path.of("node_modules").toAbsolutePath());
