@@ -325,6 +325,26 @@
                 </configuration>
               </execution>
               <execution>
+                <id>npm</id>
+                <phase>pre-integration-test</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <outputDirectory>${release.directory}</outputDirectory>
+                  <finalName>patchbay-client-${project.version}</finalName>
+                  <descriptors><descriptor>src/assembly/npm.xml</descriptor></descriptors>
+                </configuration>
+              </execution>
+              <execution>
+                <id>chart</id>
+                <phase>pre-integration-test</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <outputDirectory>${release.directory}</outputDirectory>
+                  <finalName>patchbay-chart-${project.version}</finalName>
+                  <descriptors><descriptor>src/assembly/chart.xml</descriptor></descriptors>
+                </configuration>
+              </execution>
+              <execution>
                 <id>debian</id>
                 <phase>pre-integration-test</phase>
                 <goals><goal>single</goal></goals>

@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <!-- The layout that "npm pack" writes, so that the build needs no Node.js. -->
+  <id>npm</id>
+  <formats>
+    <format>tgz</format>
+  </formats>
+  <baseDirectory>package</baseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${release.staging}/patchbay-${project.version}/sdk/typescript</directory>
+      <outputDirectory/>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+  <files>
+    <file><source>../LICENSE</source><fileMode>0644</fileMode></file>
+  </files>
+</assembly>
