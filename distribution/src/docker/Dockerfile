@@ -6,9 +6,11 @@ ARG BASE_IMAGE=docker.io/library/eclipse-temurin:25-jre
 
 FROM ${BASE_IMAGE} AS unpack
 COPY target/release/patchbay-*.tar.gz /patchbay.tar.gz
+# Of docs/ and sdk/, only the files that `patchbay demo` serves are kept.
 RUN mkdir /opt/patchbay \
     && tar -xzf /patchbay.tar.gz -C /opt/patchbay --strip-components=1 \
-    && rm -r /opt/patchbay/data /opt/patchbay/docs /opt/patchbay/log /opt/patchbay/sdk
+    && rm -r /opt/patchbay/data /opt/patchbay/docs /opt/patchbay/log /opt/patchbay/sdk \
+    && tar -xzf /patchbay.tar.gz -C /opt/patchbay --strip-components=1 --wildcards '*/docs/examples/chat/web' '*/sdk/typescript/dist'
 COPY src/docker/entrypoint src/docker/healthcheck /opt/patchbay/bin/
 RUN chmod 755 /opt/patchbay/bin/*
 

@@ -43,6 +43,7 @@ public final class Demo {
                     .withDefault("0s");
     private static final String REALM = "realm1";
     private static final String SAMPLE_PLUGIN = "connectors/io.patchbay.bridge.avro.jar";
+    private static final String CLIENT = "patchbay-client.js";
     private static final String PREFIX = "com.example.";
     private static final Map<String, Integer> PRICES =
             new TreeMap<>(Map.of("cake", 4, "coffee", 3, "tea", 2));
@@ -123,9 +124,11 @@ public final class Demo {
 
     private static void serveChat(TemporaryInstance demo) throws IOException {
         Path directory = Files.createDirectory(demo.environment().base().resolve("web"));
-        for (String file : List.of("index.html", "page.js", "wamp.js")) {
-            Files.writeString(directory.resolve(file), TemporaryInstance.resource("chat/" + file));
+        Path home = demo.environment().home();
+        for (String file : List.of("index.html", "page.js", "style.css")) {
+            Files.copy(home.resolve("docs/examples/chat/web/" + file), directory.resolve(file));
         }
+        Files.copy(home.resolve("sdk/typescript/dist/" + CLIENT), directory.resolve(CLIENT));
         demo.write("io.patchbay.staticfiles-chat.cfg", "directory = web\npath = /chat\n");
     }
 
