@@ -78,6 +78,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     private boolean isRequestSent;
     private boolean isInterim;
     private boolean isKeepAlive;
+    private boolean endsWithClose;
     private int completedRequests;
 
     /**
@@ -315,7 +316,9 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         if (part instanceof HttpContent content && !isInterim && responseBody != null) {
             IncomingBody body = responseBody;
             body.push(content.content());
-            if (content instanceof LastHttpContent) {
+            if (content instanceof LastHttpContent && endsWithClose && ioError != null) {
+                abort(explainDisconnect()); // the decoder takes a reset for the end of the body
+            } else if (content instanceof LastHttpContent) {
                 // pool the connection first, so that the subscriber can reuse it immediately
                 onResponseComplete();
                 body.complete();
@@ -325,6 +328,8 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
 
     private void onResponseHead(HttpResponse head) {
         isKeepAlive = HttpUtil.isKeepAlive(head);
+        endsWithClose =
+                !HttpUtil.isContentLengthSet(head) && !HttpUtil.isTransferEncodingChunked(head);
         var body = new IncomingBody(channel.eventLoop(), this::onDemandChanged, Long.MAX_VALUE);
         responseBody = body;
         var response =

@@ -102,6 +102,27 @@ class StalledExchangeTest {
         }
     }
 
+    /** Only an orderly close ends a body that has no length (RFC 9112, section 8). */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tellsResetFromEndOfBodyWithoutLength(boolean isReset) throws IOException {
+        var response = client.stream(post(new byte[0]));
+
+        try (Socket socket = server.accept()) {
+            socket.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\nbody".getBytes(US_ASCII));
+            response.join();
+            if (isReset) {
+                socket.setSoLinger(true, 0);
+            } else {
+                socket.shutdownOutput();
+                assertThat(read(response.join()).join()).isEqualTo(4);
+                return;
+            }
+        }
+
+        assertThat(reasonOf(response)).isEqualTo(Reason.CLOSED);
+    }
+
     @Test
     void waitsForSlowUpload() throws IOException {
         var body = new BodyWriter(10);
