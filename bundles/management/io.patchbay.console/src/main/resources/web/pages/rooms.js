@@ -42,7 +42,7 @@ const EVENTS = {
 function latestEvents({ events, is_recorded: isRecorded, truncated: isTruncated }) {
   return isRecorded ? html`
     ${table(events.toReversed(), EVENTS)}
-    ${isTruncated ? alert('Older events may have been evicted from the log.', 'warning') : nothing}`
+    ${isTruncated ? alert('Older events may have been evicted from the log, or lost.', 'warning') : nothing}`
     : emptyState('clock-history', 'Not recorded', 'No history rule of the realm covers this topic.');
 }
 

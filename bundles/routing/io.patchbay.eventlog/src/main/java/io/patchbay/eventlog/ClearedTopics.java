@@ -4,14 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.store.Change;
-import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.Store;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * The topics that an operator has cleared, each with the position before which readers skip its
@@ -31,10 +32,18 @@ record ClearedTopics(Store store) {
                 .toCompletableFuture();
     }
 
-    boolean isCleared(long log, LogEntry entry) {
-        RecordMap records = store.map(MAP);
-        return records.size() > 0
-                && entry.offset() < startOf(log, entry.event().topic()).endIn(entry.stream());
+    /** Returns a test for cleared events. It keeps what it looks up, so use it for one scan. */
+    Predicate<LogEntry> filterOf(long log) {
+        String prefix = Keys.hex(log);
+        if (store.map(MAP).keyAfter(prefix).filter(key -> key.startsWith(prefix)).isEmpty()) {
+            return entry -> false;
+        }
+        var starts = new HashMap<Uri, Position>();
+        return entry ->
+                entry.offset()
+                        < starts.computeIfAbsent(
+                                        entry.event().topic(), topic -> startOf(log, topic))
+                                .endIn(entry.stream());
     }
 
     /** Returns the position from which the events of a topic are readable. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Answers the reads of one log, and holds those that wait for events. An event wakes only the
@@ -307,13 +308,14 @@ final class LogReaders {
                 return new Scan(List.of(), 0, cursor.position(), true, true, isHole);
             }
             var entries = new ArrayList<LogEntry>();
+            Predicate<LogEntry> isCleared = storage.clearedEvents();
             long bytes = 0;
             while (entries.size() < key.limit && bytes < PAGE_BYTES) {
                 LogEntry entry = cursor.next();
                 if (entry == null) {
                     break;
                 }
-                if (!storage.isCleared(entry)) {
+                if (!isCleared.test(entry)) {
                     entries.add(entry);
                 }
                 bytes += entry.size();

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -117,10 +118,15 @@ final class LogSearch {
         phase = next;
         this.isNewestFirst = isNewestFirst;
         var newestFirst = new ArrayList<Segment>();
+        Position readable =
+                backward == null
+                        ? Position.startOf(storage.key())
+                        : storage.startOf(backward.read().match(), backward.read().topic());
         for (LogStream stream : storage.streams().reversed()) {
             long searchEnd = Math.min(stream.end(), endIn(stream, storage));
             long end = searchEnd;
-            for (long start : stream.segmentStarts().reversed()) {
+            for (long segmentStart : stream.segmentStarts().reversed()) {
+                long start = Math.max(segmentStart, readable.endIn(stream.id()));
                 if (start < end) {
                     newestFirst.add(new Segment(stream.id(), start, end, searchEnd));
                     end = start;
@@ -180,6 +186,7 @@ final class LogSearch {
             return;
         }
         boolean isExhausted = false;
+        Predicate<LogEntry> isCleared = storage.clearedEvents();
         LongUnaryOperator skipper = skipperOf(stream, storage);
         long offset = skipper.applyAsLong(Math.max(segment.start, stream.start()));
         if (offset >= segment.end) {
@@ -198,8 +205,8 @@ final class LogSearch {
                     isExhausted = true;
                 } else if (isInRange(entry)
                         && query.selects(entry.event())
-                        && reader.accepts(entry.event())
-                        && !storage.isCleared(entry)) {
+                        && !isCleared.test(entry)
+                        && reader.accepts(entry.event())) {
                     add(entry);
                 }
             }

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * This node's copy of one log: the streams of all origins, and their retention. After an {@link
@@ -320,18 +321,21 @@ final class LogStorage implements AutoCloseable {
         return oldestEvent == null ? null : Instant.ofEpochMilli(oldestEvent.head.timeMillis());
     }
 
-    boolean isCleared(LogEntry entry) {
-        return context.clearedTopics().isCleared(key, entry);
+    /** See {@link ClearedTopics#filterOf}. */
+    Predicate<LogEntry> clearedEvents() {
+        return context.clearedTopics().filterOf(key);
     }
 
-    /**
-     * Returns whether events of a pattern may have been evicted or lost, other than cleared ones.
-     */
+    /** Returns a position before which a pattern has no readable events. */
+    Position startOf(MatchPolicy match, Uri pattern) {
+        return match == MatchPolicy.EXACT
+                ? context.clearedTopics().startOf(key, pattern)
+                : Position.startOf(key);
+    }
+
+    /** Returns whether events of a pattern may be lost before its oldest readable ones. */
     boolean isTruncated(MatchPolicy match, Uri pattern) throws IOException {
-        Position start =
-                match == MatchPolicy.EXACT
-                        ? context.clearedTopics().startOf(key, pattern)
-                        : Position.startOf(key);
+        Position start = startOf(match, pattern);
         try (var cursor =
                 new LogCursor(this, context.nodes(), start, keys.ofPattern(match, pattern), 0)) {
             return cursor.isAtGap();

@@ -670,9 +670,9 @@ public final class Broker {
                 });
     }
 
-    /** Removes the retained events of a topic. Thread-safe. */
-    public void clearRetained(Uri topic) {
-        retained.clear(topic, policy.retention());
+    /** Removes the retained events of a topic, and returns whether it has had any. Thread-safe. */
+    public boolean clearRetained(Uri topic) {
+        return retained.clear(topic, policy.retention());
     }
 
     /** Removes all retained events. Thread-safe. */

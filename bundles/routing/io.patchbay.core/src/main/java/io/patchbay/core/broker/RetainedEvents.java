@@ -310,11 +310,13 @@ final class RetainedEvents {
         }
     }
 
-    /** Replaces the events of a topic with tombstones. */
-    void clear(Uri topic, RetentionLimits limits) {
-        all(topic).stream()
+    /** Replaces the events of a topic with tombstones, and returns whether it had either. */
+    boolean clear(Uri topic, RetentionLimits limits) {
+        List<RetainedEvent> entries = all(topic);
+        entries.stream()
                 .filter(event -> !event.isTombstone())
                 .forEach(event -> replaceWithTombstone(event, limits));
+        return !entries.isEmpty();
     }
 
     private void replaceWithTombstone(RetainedEvent event, RetentionLimits limits) {

@@ -21,9 +21,11 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.Session;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
@@ -64,7 +66,7 @@ public final class RoomProcedures implements ManagementProcedures {
     private static final int MAX_IDENTIFIED_MEMBERS = 100;
 
     private static final Identity READER =
-            new Identity("management", Identity.TRUSTED, "internal", "internal", Dict.EMPTY);
+            new Identity(Identity.TRUSTED, Identity.TRUSTED, "internal", "internal", Dict.EMPTY);
 
     private static final Schema ROOM =
             object("Room").required(STRING, "topic").required(INTEGER, "members");
@@ -248,6 +250,12 @@ public final class RoomProcedures implements ManagementProcedures {
     private CompletionStage<?> latestEvents(ManagementCall call) {
         Uri topic = topic(call);
         Realm realm = RoutingProcedures.require(realms, call.realm());
+        Session caller = call.caller();
+        if (caller.realm().equals(call.realm())
+                && !caller.permissions().isAllowed(Action.SUBSCRIBE, topic, MatchPolicy.EXACT)) {
+            throw ManagementError.exception(
+                    WampError.NOT_AUTHORIZED, "wamp.subscribe on '" + topic + "' is not granted");
+        }
         if (realm.broker().history().logsCovering(MatchPolicy.EXACT, topic).isEmpty()) {
             return CompletableFuture.completedStage(
                     Map.of("events", List.of(), "is_recorded", false, "truncated", false));
@@ -281,16 +289,21 @@ public final class RoomProcedures implements ManagementProcedures {
         Uri uri = Uri.of(MasterRealm.resolveAlias(call.stringArg("realm")));
         Broker broker = RoutingProcedures.require(realms, uri).broker();
         List<LogId> logs = broker.history().logsCovering(MatchPolicy.EXACT, topic);
-        if (logs.isEmpty()) {
+        boolean hadRetained = broker.clearRetained(topic);
+        if (logs.isEmpty() && !hadRetained) {
             throw ManagementError.exception(
-                    ManagementError.NOT_FOUND, "no history rule covers '" + topic + "'", "topic");
+                    ManagementError.NOT_FOUND,
+                    "no history rule covers '" + topic + "', and it has no retained event",
+                    "topic");
+        }
+        if (logs.isEmpty()) {
+            return CompletableFuture.allOf();
         }
         EventLogs service = broker.history().binding().service();
         if (service == null) {
             throw ManagementError.exception(
                     WampError.UNAVAILABLE, "the event log bundle is not running");
         }
-        broker.clearRetained(topic);
         return CompletableFuture.allOf(
                 logs.stream()
                         .map(log -> service.clear(log, topic))

@@ -64,7 +64,7 @@ public final class HistoryCommands {
         }
         boolean isTruncated = Boolean.TRUE.equals(JsonValues.get(room, "truncated"));
         terminal.println(
-                isTruncated ? "\nEvents (older ones may have been evicted):" : "\nEvents:");
+                isTruncated ? "\nEvents (older ones may have been evicted or lost):" : "\nEvents:");
         Table.of("time=timestamp", "args", "kwargs")
                 .print(invocation, JsonValues.asArray(JsonValues.get(room, "events")));
     }
