@@ -103,7 +103,8 @@ class ApplicationGuideIT {
         Runtimes.node();
         var builder = new ProcessBuilder().directory(folder.toFile());
         try (var shell = new PageShell("", builder, folder, PageShell.LINK_NODE_MODULES)) {
-            shell.runUnlisted("cp -r '%s'/{src,test,*.js,*.json} . && npm install".formatted(CLIENT));
+            shell.runUnlisted(
+                    "cp -r '%s'/{src,test,*.js,*.json} . && npm install".formatted(CLIENT));
             shell.runUnlisted("command npm test");
             shell.runUnlisted("diff -r dist '%s'/sdk/typescript/dist".formatted(HOME));
         }
