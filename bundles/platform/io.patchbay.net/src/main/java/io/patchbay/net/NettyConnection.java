@@ -584,7 +584,9 @@ public abstract class NettyConnection implements SharingConnection {
     /** Reads until the connection is paused again, or closes it at the end of the input. */
     private void readRemaining(RemainingInput input) {
         while (reading && channel.isActive()) {
-            input.read(channel, Math.min(turnReadLimit(), SharedReadBufferAllocator.BYTES));
+            if (!input.read(channel, Math.min(turnReadLimit(), SharedReadBufferAllocator.BYTES))) {
+                return;
+            }
         }
     }
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testsupport.TestCertificate;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +63,45 @@ class OverTlsTest extends RawSocketTransportTest {
             socket.startHandshake();
 
             assertThat(socket.getSession().getProtocol()).isEqualTo(version);
+        }
+    }
+
+    /**
+     * TLS keeps the channel open while it cannot send its alert. The loop must not wait for that.
+     */
+    @Test
+    void keepsLoopRunningAfterPausedPeerWithUnreadOutputHasHalfClosed() throws Exception {
+        int port = ((InetSocketAddress) address()).getPort();
+        try (var tcp = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            Socket tls =
+                    alice.trusting(server)
+                            .getSocketFactory()
+                            .createSocket(tcp, "localhost", port, false);
+            RawClient client = RawClient.over(tls).handshake();
+            RecordingConnectionHandler peer = router.nextHandler();
+            byte[] message = new byte[2_000_000];
+            peer.onLoop(
+                    connection -> {
+                        connection.chargeTo(Uri.of("com.example.closed"), 1);
+                        connection.setReading(false);
+                        connection.send(message, message.length, message, 0, 0);
+                        return true;
+                    });
+            client.send(new byte[2000]);
+            tcp.shutdownOutput();
+
+            // The loop polls the socket between these tasks.
+            for (int i = 0; i < 100; i++) {
+                boolean resumes = i == 50;
+                peer.onLoop(
+                        connection -> {
+                            if (resumes) {
+                                connection.setReading(true);
+                            }
+                            return true;
+                        });
+            }
+            peer.awaitClosed();
         }
     }
 
