@@ -1395,6 +1395,7 @@ var Session = class extends Scope {
   #registrations = /* @__PURE__ */ new Map();
   /** The length of the largest message sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
   #maxLength = 0;
+  #receivedCount = 0;
   async open({ url, realm, login }, token) {
     const Socket = globalThis.WebSocket ?? (await import("ws")).default;
     if (this.reason) throw this.reason;
@@ -1431,6 +1432,7 @@ var Session = class extends Scope {
         }
       };
       socket.onmessage = async ({ data }) => {
+        this.#receivedCount++;
         try {
           if (!this.reason) await receive(JSON.parse(data));
         } catch (error) {
@@ -1442,27 +1444,32 @@ var Session = class extends Scope {
   }
   /** Calls a procedure, and cancels the call if `scope` ends first. */
   call(uri, args, kwargs, options = {}, scope) {
+    checkUri(uri);
     const result = this.#request(CALL, [options, uri, ...payload(args, kwargs)], ([, , , args2 = [], kwargs2 = {}]) => new Result(args2, kwargs2));
     const id = this.#lastRequest;
     return result.finally(scope?.onEnd(() => this.#pending.has(id) && this.#send([CANCEL, id, { mode: "kill" }])));
   }
   publish(topic, args, kwargs, options = {}) {
+    checkUri(topic);
     return this.#request(PUBLISH, [{ ...options, acknowledge: true }, topic, ...payload(args, kwargs)], () => {
     });
   }
   subscribe(topic, handler, options = {}) {
+    checkUri(topic);
     return this.#request(SUBSCRIBE, [options, topic], ([, , id]) => this.#bind(this.#subscriptions, UNSUBSCRIBE, id, topic, handler));
   }
   register(uri, handler, options = {}) {
+    checkUri(uri);
     return this.#request(REGISTER, [options, uri], ([, , id]) => this.#bind(this.#registrations, UNREGISTER, id, uri, handler));
   }
-  /** Ends the session if the router stops responding. A page cannot send or see WebSocket pings. */
+  /** Ends the session if the router falls silent. A page cannot send or see WebSocket pings. */
   async keepAlive() {
     while (!this.reason) {
       await this.pause(PING_INTERVAL_MS);
+      const count = this.#receivedCount;
       const response = this.call("bondy.ping").catch(() => {
       });
-      await this.wait(response, PING_TIMEOUT_MS, () => new WampError(NOT_CONNECTED, ["The router does not respond"])).catch((error) => this.end(error));
+      await this.wait(response, PING_TIMEOUT_MS, () => new WampError(NOT_CONNECTED, ["The router does not respond"])).catch((error) => this.#receivedCount === count && this.end(error));
     }
   }
   /** Renews the token until the session ends. The router states each lifetime, so the local clock does not matter. */
@@ -1557,6 +1564,9 @@ function revoke(table, id, reason) {
   table.get(id)?.clear();
   table.delete(id);
 }
+function checkUri(uri) {
+  if (typeof uri !== "string") throw new TypeError("A topic or procedure must be a string");
+}
 function payload(args = [], kwargs) {
   return Object.keys(kwargs ?? {}).length > 0 ? [args, kwargs] : args.length > 0 ? [args] : [];
 }
@@ -1573,6 +1583,7 @@ function userUri(template, authid, group) {
   return template.replace(/\{(authid|group)\}/g, (placeholder, kind) => {
     const name = kind === "authid" ? authid : group;
     if (!name) throw new TypeError(`No name for ${placeholder} in ${template}. Does the realm disclose callers?`);
+    if (kind === "group" && name === "default") throw new TypeError(`${template} needs a user with exactly one group`);
     return name.replace(/[#%\p{White_Space}\x1c-\x1f]/gu, encodeURIComponent).replaceAll(".", "%2E");
   });
 }
@@ -1680,7 +1691,7 @@ var Client = class {
   async enter(topic, data = {}) {
     let left;
     const membership = {
-      update: async (next) => {
+      update: async (next = {}) => {
         if (left) throw new Error(`This membership has left ${topic}`);
         return this.#setPresence(topic, membership, JSON.stringify(next));
       },
@@ -1863,6 +1874,7 @@ async function respond(procedure) {
 }
 function checkPayload(args = [], kwargs = {}) {
   if (!Array.isArray(args)) throw new TypeError("args must be an array");
+  if (typeof kwargs !== "object" || Array.isArray(kwargs)) throw new TypeError("kwargs must be an object");
   JSON.stringify([args, kwargs]);
 }
 export {

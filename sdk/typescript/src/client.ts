@@ -155,7 +155,7 @@ export class Client<C extends Contracts = NoContracts> {
   async enter(topic: string, data: object = {}): Promise<Membership> {
     let left: Promise<void> | undefined;
     const membership: Membership = {
-      update: async (next) => {
+      update: async (next = {}) => {
         if (left) throw new Error(`This membership has left ${topic}`);
         return this.#setPresence(topic, membership, JSON.stringify(next));
       },
@@ -362,5 +362,6 @@ async function respond(procedure: () => unknown): Promise<Result | WampError> {
 /** Throws if a payload cannot be sent. */
 function checkPayload(args: unknown = [], kwargs: unknown = {}): void {
   if (!Array.isArray(args)) throw new TypeError('args must be an array');
+  if (typeof kwargs !== 'object' || Array.isArray(kwargs)) throw new TypeError('kwargs must be an object');
   JSON.stringify([args, kwargs]);
 }

@@ -52,6 +52,7 @@ export class Session extends Scope {
   readonly #registrations: Receivers<Promise<Result | WampError>> = new Map();
   /** The length of the largest message sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
   #maxLength = 0;
+  #receivedCount = 0;
 
   async open({ url, realm, login }: ClientOptions, token?: string): Promise<void> {
     // @ts-expect-error: ws has no types. Only Node.js 20 lacks the global class.
@@ -93,6 +94,7 @@ export class Session extends Scope {
       };
       // A stalled connection may recover after the end, and deliver events that the next session gets too.
       socket.onmessage = async ({ data }) => {
+        this.#receivedCount++;
         try {
           if (!this.reason) await receive(JSON.parse(data));
         } catch (error) {
@@ -105,30 +107,36 @@ export class Session extends Scope {
 
   /** Calls a procedure, and cancels the call if `scope` ends first. */
   call(uri: string, args?: unknown, kwargs?: unknown, options = {}, scope?: Scope): Promise<Result<any, any>> {
+    checkUri(uri);
     const result = this.#request(CALL, [options, uri, ...payload(args, kwargs)], ([, , , args = [], kwargs = {}]) => new Result(args, kwargs));
     const id = this.#lastRequest;
     return result.finally(scope?.onEnd(() => this.#pending.has(id) && this.#send([CANCEL, id, { mode: 'kill' }])));
   }
 
   publish(topic: string, args: unknown, kwargs: unknown, options = {}): Promise<void> {
+    checkUri(topic);
     return this.#request(PUBLISH, [{ ...options, acknowledge: true }, topic, ...payload(args, kwargs)], () => {});
   }
 
   subscribe(topic: string, handler: Handler<void>, options = {}): Promise<Binding> {
+    checkUri(topic);
     return this.#request(SUBSCRIBE, [options, topic], ([, , id]) => this.#bind(this.#subscriptions, UNSUBSCRIBE, id, topic, handler));
   }
 
   register(uri: string, handler: Handler<Promise<Result | WampError>>, options = {}): Promise<Binding> {
+    checkUri(uri);
     return this.#request(REGISTER, [options, uri], ([, , id]) => this.#bind(this.#registrations, UNREGISTER, id, uri, handler));
   }
 
-  /** Ends the session if the router stops responding. A page cannot send or see WebSocket pings. */
+  /** Ends the session if the router falls silent. A page cannot send or see WebSocket pings. */
   async keepAlive(): Promise<void> {
     while (!this.reason) {
       await this.pause(PING_INTERVAL_MS);
+      const count = this.#receivedCount;
       const response = this.call('bondy.ping').catch(() => {}); // an error is a response too
       await this.wait(response, PING_TIMEOUT_MS, () => new WampError(NOT_CONNECTED, ['The router does not respond']))
-        .catch((error) => this.end(error));
+        // The response may be behind a backlog of events.
+        .catch((error) => this.#receivedCount === count && this.end(error));
     }
   }
 
@@ -229,6 +237,11 @@ function revoke<T>(table: Receivers<T>, id: number, reason?: string): void {
   table.get(id)?.forEach((receiver) => receiver.revoke(reason));
   table.get(id)?.clear();
   table.delete(id);
+}
+
+/** The router would end the whole session for such a request, and a binding would repeat it in the next one. */
+function checkUri(uri: unknown): void {
+  if (typeof uri !== 'string') throw new TypeError('A topic or procedure must be a string');
 }
 
 /** Returns the last fields of a message, which omits empty arguments. */

@@ -5,6 +5,7 @@ export function userUri<Template extends string>(template: Template, authid?: st
   return template.replace(/\{(authid|group)\}/g, (placeholder, kind) => {
     const name = kind === 'authid' ? authid : group;
     if (!name) throw new TypeError(`No name for ${placeholder} in ${template}. Does the realm disclose callers?`);
+    if (kind === 'group' && name === 'default') throw new TypeError(`${template} needs a user with exactly one group`);
     return name.replace(/[#%\p{White_Space}\x1c-\x1f]/gu, encodeURIComponent).replaceAll('.', '%2E');
   }) as UserUri<Template>;
 }

@@ -18,6 +18,7 @@ test('escapes user names', () => {
   assert.equal(userUri('u.{authid}.x', 'a.b#c%d é$&\u00a0'), 'u.a%2Eb%23c%25d%20é$&%C2%A0.x');
   assert.equal(userUri('{authid}', '\x1c\x85\ufeff'), '%1C%C2%85\ufeff', 'whitespace as the router defines it');
   assert.equal(userUri('{group}.{authid}', '{group}', 'a.b'), 'a%2Eb.{group}');
+  assert.throws(() => userUri('u.{group}', 'ann', 'default'), /one group/);
   assert.throws(() => userUri('u.{authid}.', undefined), /disclose/);
 });
 
@@ -79,6 +80,25 @@ routerTest('replaces a silent connection, but not one that denies pings', async 
   router.socket.isSilent = true;
   await router.advance(26);
   assert.equal(router.sockets.length, 2);
+});
+
+routerTest('keeps a connection whose events delay the response to a ping', async (router) => {
+  delete router.responders['bondy.ping'];
+  await router.connect();
+  for (let i = 0; i < 12; i++) {
+    router.socket.deliver(EVENT, 1, 1, {});
+    await router.advance(5);
+  }
+  assert.equal(router.sockets.length, 1);
+});
+
+routerTest('rejects a malformed request without sending it', async (router) => {
+  const client = await router.connect();
+  await assert.rejects(client.subscribe(undefined, () => {}), TypeError);
+  await assert.rejects(client.register(undefined, () => {}), TypeError);
+  await assert.rejects(client.call(undefined), TypeError);
+  await assert.rejects(client.publish(undefined), TypeError);
+  await assert.rejects(client.publish('topic', [], 'text'), TypeError);
 });
 
 routerTest('checks the connection as soon as a page wakes up', async (router) => {
