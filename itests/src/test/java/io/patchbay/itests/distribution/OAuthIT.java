@@ -365,6 +365,16 @@ class OAuthIT {
     }
 
     @Test
+    void tellsOperatorWhichGroupALoginLacks() throws Exception {
+        router.markLog();
+
+        assertThat(error("grant_type=password&username=app&password=app+secret"))
+                .isEqualTo("invalid_grant");
+
+        router.awaitLog("app", "does not have the group resource_owners");
+    }
+
+    @Test
     void publishesPublicSigningKeys() throws Exception {
         HttpResponse<String> keys =
                 http.send(HttpRequest.newBuilder(uri("jwks")).build(), BodyHandlers.ofString());

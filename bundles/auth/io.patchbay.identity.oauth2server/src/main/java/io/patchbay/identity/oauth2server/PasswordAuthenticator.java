@@ -8,6 +8,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.spi.token.AccessTokens;
 import io.patchbay.spi.token.AccessTokens.AccountInfo;
+import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -29,7 +30,13 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
     CompletionStage<Identity> authenticateClient(
             Uri realm, String id, String secret, HttpRequest request) {
         return authenticate(
-                realm, id, secret, request, AccountInfo::isClient, OAuthException.invalidClient());
+                realm,
+                id,
+                secret,
+                request,
+                AccountInfo::isClient,
+                TokenAccount.CLIENTS_GROUP,
+                OAuthException.invalidClient());
     }
 
     /**
@@ -39,7 +46,14 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
     CompletionStage<Identity> authenticateOwner(
             Uri realm, String name, String password, HttpRequest request) {
         OAuthException rejection = OAuthException.invalidGrant("invalid username or password");
-        return authenticate(realm, name, password, request, AccountInfo::isOwner, rejection);
+        return authenticate(
+                realm,
+                name,
+                password,
+                request,
+                AccountInfo::isOwner,
+                TokenAccount.OWNERS_GROUP,
+                rejection);
     }
 
     /** Makes the check of a login for a client that has no password. */
@@ -54,7 +68,8 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
             String name,
             String password,
             HttpRequest request,
-            Predicate<AccountInfo> condition,
+            Predicate<AccountInfo> isMember,
+            String group,
             OAuthException rejection) {
         Dict hello = Dict.of("authid", name).with("authmethods", List.of("password"));
         return sessions.join(
@@ -65,7 +80,12 @@ record PasswordAuthenticator(LocalSessions sessions, AccessTokens tokens) {
                             if (failure != null) {
                                 throw toOAuthException(failure, rejection);
                             }
-                            if (tokens.accountInfo(realm, identity).filter(condition).isEmpty()) {
+                            if (tokens.accountInfo(realm, identity).filter(isMember).isEmpty()) {
+                                String reason =
+                                        "user '%s' does not have the group %s"
+                                                .formatted(identity.authid(), group);
+                                sessions.reportFailedLogin(
+                                        realm, "password", request.connection(), reason);
                                 throw rejection;
                             }
                             return identity;
