@@ -32,7 +32,7 @@ class SpecRepositoryTest {
                         store, specs, "a.cfg", "", keys -> DottedKeys.toTree(keys, ""))) {
             configuration.update(Map.of("a.url", "3"), file);
             assertThatThrownBy(() -> configuration.update(invalid, file))
-                    .hasMessageContaining("a.cfg, service b: /tsl");
+                    .hasMessageContaining("a.cfg: b.tsl is an unknown key");
             configuration.update(Map.of(), Map.of());
             specs.refresh(store);
             assertThat(specs.all()).isEqualTo(Map.of("a", "3"));
