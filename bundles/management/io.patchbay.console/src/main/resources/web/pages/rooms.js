@@ -102,12 +102,13 @@ export const roomPage = {
     return {
       title: topic,
       description: `A room in ${realm}.`,
-      resources: [members, events],
+      // The events are read without the realm's grants, so they are not for its own administrators.
+      resources: tenantRealm() ? [members] : [members, events],
       isLive: true,
-      actions: () => (events.data?.is_recorded && !tenantRealm() ? button('Clear room', 'trash', () => clear(realm, topic), 'default') : nothing),
+      actions: () => (events.data?.is_recorded ? button('Clear room', 'trash', () => clear(realm, topic), 'default') : nothing),
       view: () => html`
         ${card('Members', pagedTable(members, MEMBERS))}
-        ${card('Latest events', loaded(events, latestEvents))}`,
+        ${tenantRealm() ? nothing : card('Latest events', loaded(events, latestEvents))}`,
     };
   },
 };

@@ -21,11 +21,9 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.management.NodeResults;
 import io.patchbay.api.management.Parameter;
 import io.patchbay.api.management.Schema;
-import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.Session;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmRegistry;
@@ -112,7 +110,12 @@ public final class RoomProcedures implements ManagementProcedures {
                         .returns(MEMBER.list())
                         .route("GET /realms/{realm}/rooms/{topic}/members")
                         .answers(this::localMembers),
-                inRealm("room.event.list", "List the latest events of a topic", topic, limit)
+                onMaster(
+                                "room.event.list",
+                                "List the latest events of a topic",
+                                required("realm", STRING),
+                                topic,
+                                limit)
                         .replicated()
                         .returns(EVENTS)
                         .route("GET /realms/{realm}/rooms/{topic}/events")
@@ -246,16 +249,18 @@ public final class RoomProcedures implements ManagementProcedures {
                 .asMap();
     }
 
-    /** Reads like a client, so that the same limits apply, and private events stay private. */
+    private Realm realmOf(ManagementCall masterCall) {
+        return RoutingProcedures.require(
+                realms, Uri.of(MasterRealm.resolveAlias(masterCall.stringArg("realm"))));
+    }
+
+    /**
+     * Reads like a client, so that the same limits apply. The grants do not, so tenants cannot call
+     * it.
+     */
     private CompletionStage<?> latestEvents(ManagementCall call) {
         Uri topic = topic(call);
-        Realm realm = RoutingProcedures.require(realms, call.realm());
-        Session caller = call.caller();
-        if (caller.realm().equals(call.realm())
-                && !caller.permissions().isAllowed(Action.SUBSCRIBE, topic, MatchPolicy.EXACT)) {
-            throw ManagementError.exception(
-                    WampError.NOT_AUTHORIZED, "wamp.subscribe on '" + topic + "' is not granted");
-        }
+        Realm realm = realmOf(call);
         if (realm.broker().history().logsCovering(MatchPolicy.EXACT, topic).isEmpty()) {
             return CompletableFuture.completedStage(
                     Map.of("events", List.of(), "is_recorded", false, "truncated", false));
@@ -265,7 +270,7 @@ public final class RoomProcedures implements ManagementProcedures {
                         List.of(topic.toString()),
                         Map.of("last", call.longKwarg("limit", MAX_PAGE_SIZE, DEFAULT_EVENTS)));
         LocalSession reader =
-                sessions.open(call.realm(), READER)
+                sessions.open(realm.uri(), READER)
                         .orElseThrow(
                                 () ->
                                         ManagementError.exception(
@@ -286,8 +291,7 @@ public final class RoomProcedures implements ManagementProcedures {
 
     private CompletionStage<?> clear(ManagementCall call) {
         Uri topic = topic(call);
-        Uri uri = Uri.of(MasterRealm.resolveAlias(call.stringArg("realm")));
-        Broker broker = RoutingProcedures.require(realms, uri).broker();
+        Broker broker = realmOf(call).broker();
         List<LogId> logs = broker.history().logsCovering(MatchPolicy.EXACT, topic);
         boolean hadRetained = broker.clearRetained(topic);
         if (logs.isEmpty() && !hadRetained) {

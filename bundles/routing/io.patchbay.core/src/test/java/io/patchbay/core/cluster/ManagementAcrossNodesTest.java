@@ -143,16 +143,6 @@ class ManagementAcrossNodesTest {
     }
 
     @Test
-    void showsEventsOfARoomOnlyToATenantThatMaySubscribe() {
-        Map<String, Object> room = Map.of("topic", TOPIC);
-        assertThat(callAsync("room.event.list", room)).isCompleted();
-
-        nodes.get(0).realms(RouterKit.OPEN_REALM.replace("\"wamp.subscribe\",", ""));
-
-        assertThat(callAsync("room.event.list", room)).isCompletedExceptionally();
-    }
-
-    @Test
     void listsCalleesOfAllNodes() {
         List<Map<String, Long>> expected =
                 clients.stream().map(item -> Map.of("session_id", item.session())).toList();
