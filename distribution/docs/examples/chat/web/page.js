@@ -30,6 +30,7 @@ function showMessages(messages) {
   byId('messages').scrollTop = byId('messages').scrollHeight;
 }
 
+addEventListener('error', showError);
 addEventListener('unhandledrejection', ({ reason }) => showError(reason));
 user.value = `${pick(COLORS)} ${pick(ANIMALS)}`;
 

@@ -20,6 +20,7 @@ function showOrders(orders) {
   if (orders.length === 10) byId('truncated').hidden = true;
 }
 
+addEventListener('error', showError);
 addEventListener('unhandledrejection', ({ reason }) => showError(reason));
 
 const login = browserLogin({ issuer: '/login', clientId: 'web' });
