@@ -366,12 +366,11 @@ class OAuthIT {
 
     @Test
     void tellsOperatorWhichGroupALoginLacks() throws Exception {
-        router.markLog();
-
         assertThat(error("grant_type=password&username=app&password=app+secret"))
                 .isEqualTo("invalid_grant");
 
-        router.awaitLog("app", "does not have the group resource_owners");
+        assertThat(Cli.of(router).run("failures -r com.shop"))
+                .contains("does not have the group resource_owners");
     }
 
     @Test

@@ -277,7 +277,7 @@ public final class RoomProcedures implements ManagementProcedures {
                                                 WampError.UNAVAILABLE, "the realm is closing"));
         return reader.call(Uri.of("wamp.history.read"), Dict.EMPTY, arguments)
                 .whenComplete((result, failure) -> reader.close())
-                .thenApply(result -> Dict.copyOf((Map<?, ?>) result.args().getFirst()))
+                .thenApply(result -> Dict.copyOf((Map<?, ?>) result.values().args().getFirst()))
                 .thenApply(
                         page ->
                                 Map.of(
