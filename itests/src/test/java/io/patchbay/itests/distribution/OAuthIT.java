@@ -369,7 +369,7 @@ class OAuthIT {
         assertThat(error("grant_type=password&username=app&password=app+secret"))
                 .isEqualTo("invalid_grant");
 
-        assertThat(Cli.of(router).run("failures -r com.shop"))
+        assertThat(Cli.of(router.base()).run("failures -r com.shop"))
                 .contains("does not have the group resource_owners");
     }
 
