@@ -33,7 +33,7 @@ record SecurityMap(String name) implements StoredMap {
     private static final int KEY_JSON_LENGTH = 67;
 
     /** The policy and the empty routing tables of an open realm. */
-    private static final int OPEN_REALM_BYTES = 16 * 1024;
+    private static final int OPEN_REALM_BYTES = 24 * 1024;
 
     /** The subscription and the empty log of a history rule. */
     private static final int HISTORY_RULE_BYTES = 3 * 1024;
