@@ -1444,22 +1444,22 @@ var Session = class extends Scope {
   }
   /** Calls a procedure, and cancels the call if `scope` ends first. */
   call(uri, args, kwargs, options = {}, scope) {
-    checkUri(uri);
+    checkRequest(uri, options);
     const result = this.#request(CALL, [options, uri, ...payload(args, kwargs)], ([, , , args2 = [], kwargs2 = {}]) => new Result(args2, kwargs2));
     const id = this.#lastRequest;
     return result.finally(scope?.onEnd(() => this.#pending.has(id) && this.#send([CANCEL, id, { mode: "kill" }])));
   }
   publish(topic, args, kwargs, options = {}) {
-    checkUri(topic);
+    checkRequest(topic, options);
     return this.#request(PUBLISH, [{ ...options, acknowledge: true }, topic, ...payload(args, kwargs)], () => {
     });
   }
   subscribe(topic, handler, options = {}) {
-    checkUri(topic);
+    checkRequest(topic, options);
     return this.#request(SUBSCRIBE, [options, topic], ([, , id]) => this.#bind(this.#subscriptions, UNSUBSCRIBE, id, topic, handler));
   }
   register(uri, handler, options = {}) {
-    checkUri(uri);
+    checkRequest(uri, options);
     return this.#request(REGISTER, [options, uri], ([, , id]) => this.#bind(this.#registrations, UNREGISTER, id, uri, handler));
   }
   /** Ends the session if the router falls silent. A page cannot send or see WebSocket pings. */
@@ -1564,8 +1564,9 @@ function revoke(table, id, reason) {
   table.get(id)?.clear();
   table.delete(id);
 }
-function checkUri(uri) {
+function checkRequest(uri, options) {
   if (typeof uri !== "string") throw new TypeError("A topic or procedure must be a string");
+  if (!options || typeof options !== "object" || Array.isArray(options)) throw new TypeError("options must be an object");
 }
 function payload(args = [], kwargs) {
   return Object.keys(kwargs ?? {}).length > 0 ? [args, kwargs] : args.length > 0 ? [args] : [];

@@ -107,24 +107,24 @@ export class Session extends Scope {
 
   /** Calls a procedure, and cancels the call if `scope` ends first. */
   call(uri: string, args?: unknown, kwargs?: unknown, options = {}, scope?: Scope): Promise<Result<any, any>> {
-    checkUri(uri);
+    checkRequest(uri, options);
     const result = this.#request(CALL, [options, uri, ...payload(args, kwargs)], ([, , , args = [], kwargs = {}]) => new Result(args, kwargs));
     const id = this.#lastRequest;
     return result.finally(scope?.onEnd(() => this.#pending.has(id) && this.#send([CANCEL, id, { mode: 'kill' }])));
   }
 
   publish(topic: string, args: unknown, kwargs: unknown, options = {}): Promise<void> {
-    checkUri(topic);
+    checkRequest(topic, options);
     return this.#request(PUBLISH, [{ ...options, acknowledge: true }, topic, ...payload(args, kwargs)], () => {});
   }
 
   subscribe(topic: string, handler: Handler<void>, options = {}): Promise<Binding> {
-    checkUri(topic);
+    checkRequest(topic, options);
     return this.#request(SUBSCRIBE, [options, topic], ([, , id]) => this.#bind(this.#subscriptions, UNSUBSCRIBE, id, topic, handler));
   }
 
   register(uri: string, handler: Handler<Promise<Result | WampError>>, options = {}): Promise<Binding> {
-    checkUri(uri);
+    checkRequest(uri, options);
     return this.#request(REGISTER, [options, uri], ([, , id]) => this.#bind(this.#registrations, UNREGISTER, id, uri, handler));
   }
 
@@ -240,8 +240,9 @@ function revoke<T>(table: Receivers<T>, id: number, reason?: string): void {
 }
 
 /** The router would end the whole session for such a request, and a binding would repeat it in the next one. */
-function checkUri(uri: unknown): void {
+function checkRequest(uri: unknown, options: unknown): void {
   if (typeof uri !== 'string') throw new TypeError('A topic or procedure must be a string');
+  if (!options || typeof options !== 'object' || Array.isArray(options)) throw new TypeError('options must be an object');
 }
 
 /** Returns the last fields of a message, which omits empty arguments. */

@@ -96,6 +96,8 @@ routerTest('rejects a malformed request without sending it', async (router) => {
   const client = await router.connect();
   await assert.rejects(client.subscribe(undefined, () => {}), TypeError);
   await assert.rejects(client.register(undefined, () => {}), TypeError);
+  await assert.rejects(client.subscribe('topic', () => {}, 'prefix'), TypeError);
+  await assert.rejects(client.register('uri', () => {}, null), TypeError);
   await assert.rejects(client.call(undefined), TypeError);
   await assert.rejects(client.publish(undefined), TypeError);
   await assert.rejects(client.publish('topic', [], 'text'), TypeError);
