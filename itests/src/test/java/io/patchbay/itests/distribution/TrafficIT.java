@@ -251,6 +251,7 @@ class TrafficIT {
             ann.expect(4, command + " -r " + REALM + login);
         }
         ann.expect(4, "realm list" + login);
+        assertThat(ann.run("room show a.b -r shop" + login)).isEqualTo("Members:\n");
         try (Caller tenant = near.operator()) {
             for (String view : List.of("totals", "sessions", "uris", "failures")) {
                 assertRejected(tenant, NOT_AUTHORIZED, "", "bondy.traffic.all." + view);

@@ -5,6 +5,8 @@ import static io.patchbay.cli.admin.AdminRequest.get;
 import static io.patchbay.cli.admin.AdminRequest.group;
 
 import io.patchbay.cli.command.Command;
+import io.patchbay.cli.command.CommandException;
+import io.patchbay.cli.command.ExitCode;
 import io.patchbay.cli.command.Invocation;
 import io.patchbay.cli.command.Table;
 import io.patchbay.cli.command.Terminal;
@@ -13,6 +15,8 @@ import io.patchbay.json.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** The commands for the event history, its durable subscriptions and rooms. */
 public final class HistoryCommands {
@@ -45,11 +49,20 @@ public final class HistoryCommands {
     }
 
     private static Object fetchRoom(AdminRequest.Call call) throws IOException {
-        var room = JsonValues.toMap(call.client().get(call.path() + "/events"));
+        Map<String, @Nullable Object> room = new LinkedHashMap<>();
         var members =
                 new AdminRequest.Call(
                         call.invocation(), call.client(), call.path() + "/members", null);
         room.put("members", AdminRequest.fetchPages(members, "authid", 0));
+        try {
+            room.putAll(JsonValues.toMap(call.client().get(call.path() + "/events")));
+        } catch (CommandException e) {
+            // The administrator of a tenant sees only the members.
+            if (e.exitCode() != ExitCode.DENIED) {
+                throw e;
+            }
+            call.invocation().terminal().info("The events are omitted: " + e.getMessage());
+        }
         return room;
     }
 
@@ -58,7 +71,10 @@ public final class HistoryCommands {
         terminal.println("Members:");
         Table.of("authid", "entered=time", "data")
                 .print(invocation, JsonValues.asArray(JsonValues.get(room, "members")));
-        if (!Boolean.TRUE.equals(JsonValues.get(room, "is_recorded"))) {
+        if (!(JsonValues.get(room, "is_recorded") instanceof Boolean isRecorded)) {
+            return;
+        }
+        if (!isRecorded) {
             terminal.println("\nNo history rule records this topic.");
             return;
         }
