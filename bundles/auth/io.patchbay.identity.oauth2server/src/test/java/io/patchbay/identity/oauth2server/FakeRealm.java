@@ -40,9 +40,11 @@ final class FakeRealm implements AccessTokens {
         return proxy(
                 LocalSessions.class,
                 (self, method, args) ->
-                        method.getName().equals("isServing")
-                                ? isServing
-                                : join(((Dict) args[1]).string("authid", ""), args[2]));
+                        switch (method.getName()) {
+                            case "isServing" -> isServing;
+                            case "reportFailedLogin" -> null;
+                            default -> join(((Dict) args[1]).string("authid", ""), args[2]);
+                        });
     }
 
     private CompletionStage<LocalSession> join(String name, Object password) {
