@@ -1444,7 +1444,6 @@ var Session = class extends Scope {
   }
   /** Calls a procedure, and cancels the call if `scope` ends first. */
   call(uri, args, kwargs, options = {}, scope) {
-    checkRequest(uri, options);
     const result = this.#request(CALL, [options, uri, ...payload(args, kwargs)], ([, , , args2 = [], kwargs2 = {}]) => new Result(args2, kwargs2));
     const id = this.#lastRequest;
     return result.finally(scope?.onEnd(() => this.#pending.has(id) && this.#send([CANCEL, id, { mode: "kill" }])));
@@ -1775,6 +1774,7 @@ var Client = class {
     return scope.wait(next, timeout, () => new WampError(NOT_CONNECTED, ["Not connected"])).finally(() => this.#sessionListeners.delete(listener));
   }
   async #call(parent, uri, args, kwargs, options = {}) {
+    checkRequest(uri, options);
     checkPayload(args, kwargs);
     const { signal: signal2, timeout = DEFAULT_TIMEOUT_MS, waitForCallee, ...others } = options;
     const scope = new Scope(parent, signal2);

@@ -25,4 +25,6 @@ export declare class Session extends Scope {
     /** Renews the token until the session ends. The router states each lifetime, so the local clock does not matter. */
     keepRenewed(login: Login, token: string | undefined, onError: (error: unknown) => void): Promise<void>;
 }
+/** The router would end the whole session for such a request, and a binding would repeat it in the next one. */
+export declare function checkRequest(uri: unknown, options: unknown): void;
 export {};

@@ -7,7 +7,7 @@ import type {
 import { PresenceEntry, readMembers, type Membership, type PresenceMember } from './presence.js';
 import { retryingReader } from './retry.js';
 import { Scope } from './scope.js';
-import { getToken, Session, type Binding } from './session.js';
+import { checkRequest, getToken, Session, type Binding } from './session.js';
 import { userUri, type UserUri } from './uri.js';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -247,6 +247,7 @@ export class Client<C extends Contracts = NoContracts> {
   }
 
   async #call(parent: Scope, uri: string, args: unknown, kwargs: unknown, options: CallOptions = {}) {
+    checkRequest(uri, options);
     checkPayload(args, kwargs);
     const { signal, timeout = DEFAULT_TIMEOUT_MS, waitForCallee, ...others } = options;
     const scope = new Scope(parent, signal);

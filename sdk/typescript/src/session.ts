@@ -107,7 +107,6 @@ export class Session extends Scope {
 
   /** Calls a procedure, and cancels the call if `scope` ends first. */
   call(uri: string, args?: unknown, kwargs?: unknown, options = {}, scope?: Scope): Promise<Result<any, any>> {
-    checkRequest(uri, options);
     const result = this.#request(CALL, [options, uri, ...payload(args, kwargs)], ([, , , args = [], kwargs = {}]) => new Result(args, kwargs));
     const id = this.#lastRequest;
     return result.finally(scope?.onEnd(() => this.#pending.has(id) && this.#send([CANCEL, id, { mode: 'kill' }])));
@@ -240,7 +239,7 @@ function revoke<T>(table: Receivers<T>, id: number, reason?: string): void {
 }
 
 /** The router would end the whole session for such a request, and a binding would repeat it in the next one. */
-function checkRequest(uri: unknown, options: unknown): void {
+export function checkRequest(uri: unknown, options: unknown): void {
   if (typeof uri !== 'string') throw new TypeError('A topic or procedure must be a string');
   if (!options || typeof options !== 'object' || Array.isArray(options)) throw new TypeError('options must be an object');
 }

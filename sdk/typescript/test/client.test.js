@@ -99,6 +99,7 @@ routerTest('rejects a malformed request without sending it', async (router) => {
   await assert.rejects(client.subscribe('topic', () => {}, 'prefix'), TypeError);
   await assert.rejects(client.register('uri', () => {}, null), TypeError);
   await assert.rejects(client.call(undefined), TypeError);
+  await assert.rejects(client.call('uri', [], {}, 5000), TypeError);
   await assert.rejects(client.publish(undefined), TypeError);
   await assert.rejects(client.publish('topic', [], 'text'), TypeError);
 });
