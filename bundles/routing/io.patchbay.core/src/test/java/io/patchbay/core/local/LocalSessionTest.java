@@ -513,7 +513,7 @@ class LocalSessionTest {
 
         @Override
         public long nanoTime() {
-            return System.nanoTime();
+            return 0; // a pause of the JVM must not end the realm's turn, because no timer runs
         }
 
         @Override
