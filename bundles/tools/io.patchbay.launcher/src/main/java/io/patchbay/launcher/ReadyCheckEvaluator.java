@@ -27,7 +27,12 @@ record ReadyCheckEvaluator(BundleContext system) {
             return List.of(starting.get());
         }
         List<String> pending =
-                evaluated.stream().map(this::evaluate).flatMap(Optional::stream).sorted().toList();
+                evaluated.stream()
+                        .map(this::evaluate)
+                        .flatMap(Optional::stream)
+                        .distinct()
+                        .sorted()
+                        .toList();
         // A check may have passed only because another one was registered in the meantime.
         return pending.isEmpty() && !evaluated.containsAll(checks()) ? unmetCondition() : pending;
     }

@@ -56,12 +56,13 @@ class ReadyCheckEvaluatorTest {
     }
 
     @Test
-    void includesChecksRegisteredLater() {
+    void includesChecksRegisteredLaterAndListsEachReasonOnce() {
         var readiness = new ReadyCheckEvaluator(system);
         assertThat(readiness.unmetCondition()).isEmpty();
 
         register(() -> Optional.of("b"));
         register(() -> Optional.of("a"));
+        register(() -> Optional.of("b"));
 
         assertThat(readiness.unmetCondition()).containsExactly("a", "b");
     }

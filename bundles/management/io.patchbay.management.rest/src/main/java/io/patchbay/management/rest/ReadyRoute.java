@@ -99,11 +99,11 @@ public final class ReadyRoute implements HttpRoute {
     }
 
     private HttpResponse readinessResponse(HttpRequest request) {
-
         List<String> pending =
                 checks.stream()
                         .map(ReadyRoute::unmetCondition)
                         .flatMap(Optional::stream)
+                        .distinct()
                         .sorted()
                         .toList();
         if (pending.isEmpty() && !registeredChecksPass.getAsBoolean()) {

@@ -33,6 +33,7 @@ class AdminRoutesTest {
     @Test
     void listsPendingConditionsWhenNotReady() {
         ready.bind(() -> Optional.of("the store"));
+        ready.bind(() -> Optional.of("the store")); // two checks can wait for the same thing
         ready.bind(Optional::empty);
         ready.bind(() -> Optional.of("a \"quoted\" \\ line\n"));
 
