@@ -37,6 +37,7 @@ import java.util.Map;
  */
 @TestMethodOrder(MethodOrderer.MethodName.class)
 @Tag("extended")
+@Tag("benchmark")
 class BridgeBenchmarkIT {
     private static final int RECORDS = Integer.getInteger("benchmark.records", 500_000);
     private static final int ROUNDS = Integer.getInteger("benchmark.rounds", 3);

@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
  * of the build; see {@code bench/README.md}.
  */
 @Tag("extended")
+@Tag("benchmark")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class BridgeCostBenchmarkIT {
     private static final int TOPICS = Integer.getInteger("benchmark.topics", 10);

@@ -32,6 +32,7 @@ import java.util.function.IntFunction;
  * 256 MiB. Not part of the build; see {@code bench/README.md}.
  */
 @Tag("extended")
+@Tag("benchmark")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class IsolationBenchmarkIT {
     private static final int CALLS = 1000;

@@ -35,6 +35,7 @@ import java.util.concurrent.locks.LockSupport;
  * garbage collection count. Not part of the build; see {@code bench/README.md}.
  */
 @Tag("extended")
+@Tag("benchmark")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class KafkaConnectBenchmarkIT {
     private static final String[] JVM_OPTIONS = {"-Xmx256m", "-XX:TieredStopAtLevel=4"};

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * see {@code bench/README.md}.
  */
 @Tag("extended")
+@Tag("benchmark")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class PresenceBenchmarkIT {
     @Test
