@@ -92,7 +92,7 @@ class AdminCommandsTest {
                     feature uninstall http --force|DELETE /features/http?force=true
                     realm delete shop --force|DELETE /realms/shop?force=true
                     group update ops -g a,b -s meta.floor=2 -r shop|PUT /realms/shop/groups/ops {"groups":["a","b"],"meta":{"floor":2}}
-                    grant add all call,x.y a. --deny -r shop|POST /realms/shop/grants {"uri":"a.","roles":"all","permissions":["wamp.call","x.y"],"effect":"deny"}
+                    grant add all call,presence,x.y a. --deny -r shop|POST /realms/shop/grants {"uri":"a.","roles":"all","permissions":["wamp.call","patchbay.presence","x.y"],"effect":"deny"}
                     bridge add m --topic a.b -r shop|POST /bridges {"name":"m","match":{"topic":"a.b","realm":"shop"},"action":{}}
                     bridge add m --from a/b -r shop|POST /bridges {"name":"m","from":{"topics":"a/b"},"action":{"realm":"shop","type":"wamp_publish"}}
                     user update a -s password=1234 -s meta.x=1.50 -r shop|PUT /realms/shop/users/a {"password":"1234","meta":{"x":1.5}}

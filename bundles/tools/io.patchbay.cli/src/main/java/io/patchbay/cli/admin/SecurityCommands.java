@@ -6,6 +6,7 @@ import static io.patchbay.cli.admin.AdminRequest.group;
 import static io.patchbay.cli.admin.AdminRequest.post;
 import static io.patchbay.cli.admin.AdminRequest.put;
 
+import io.patchbay.api.permission.Action;
 import io.patchbay.cli.command.Command;
 import io.patchbay.cli.command.CommandException;
 import io.patchbay.cli.command.ExitCode;
@@ -65,10 +66,10 @@ public final class SecurityCommands {
     private static final Option PERMISSIONS =
             Option.parameter(
                     "PERMISSIONS",
-                    "Comma-separated permissions, such as call, register, publish and subscribe. The prefix wamp. is optional.");
+                    "Comma-separated permissions, such as call, register, publish and subscribe. A prefix such as wamp. is optional.");
     private static final Option PERMISSION =
             Option.parameter(
-                    "PERMISSION", "Permission, such as call. The prefix wamp. is optional.");
+                    "PERMISSION", "Permission, such as call. A prefix such as wamp. is optional.");
     private static final Option DENY =
             Option.flag(
                     "--deny",
@@ -311,7 +312,13 @@ public final class SecurityCommands {
     }
 
     private static String qualify(String permission) {
-        return permission.contains(".") ? permission : "wamp." + permission;
+        return permission.contains(".")
+                ? permission
+                : Stream.of(Action.values())
+                        .map(Action::permission)
+                        .filter(name -> name.endsWith("." + permission))
+                        .findAny()
+                        .orElse("wamp." + permission);
     }
 
     /** Adds a member to the items of a list in which the API has omitted it. */
