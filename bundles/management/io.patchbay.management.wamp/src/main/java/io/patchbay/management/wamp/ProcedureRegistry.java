@@ -152,10 +152,11 @@ final class ProcedureRegistry implements ManagementCatalog {
         if (removal != null) {
             String message = "the procedure's bundle has stopped; the call may have taken effect";
             // The exception is created later, because its stack trace would retain the class loader
-            // of the stopping bundle. Its classes are linked now, because this bundle may have been
-            // uninstalled by then.
+            // of the stopping bundle. A first one is discarded to load its classes, because the
+            // bundles may have been uninstalled by then.
             Uri error = WampError.UNAVAILABLE;
             BiFunction<Uri, String, Exception> failure = ManagementError::exception;
+            var unused = failure.apply(error, message);
             afterDrain.execute(() -> removal.completeExceptionally(failure.apply(error, message)));
         }
     }
