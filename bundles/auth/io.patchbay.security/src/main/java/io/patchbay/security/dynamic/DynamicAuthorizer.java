@@ -143,7 +143,7 @@ public final class DynamicAuthorizer {
                                 identity.authrole(),
                                 identity.authmethod(),
                                 identity.authprovider(),
-                                identity.roles()));
+                                identity.activeRoles()));
         Authentication verified = identity.authentication();
         if (verified != null) {
             fields.addAll(List.of(verified.realm(), verified.account(), verified.credentials()));
@@ -162,7 +162,7 @@ public final class DynamicAuthorizer {
         session.put("authmethod", identity.authmethod());
         session.put("authprovider", identity.authprovider());
         session.put("authextra", identity.authextra().asMap());
-        session.put("x_authroles", identity.roles());
+        session.put("x_authroles", identity.activeRoles());
         session.put("transport", connection == null ? null : TransportDetails.of(connection));
         return Payload.of(
                 session,

@@ -94,6 +94,27 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                         verified));
     }
 
+    /**
+     * Returns the identity of an admitted user with other active roles, and their meta if it fits.
+     */
+    Identity withRoles(Account account, List<String> activeRoles) {
+        if (!authenticated.authextra().has("x_authroles")
+                || authenticated.activeRoles().equals(activeRoles)) {
+            return authenticated;
+        }
+        List<Map<String, Object>> metas = metas(account, policy.expandGroups(activeRoles));
+        return new Identity(
+                authenticated.authid(),
+                authroleOf(activeRoles),
+                authenticated.authmethod(),
+                authenticated.authprovider(),
+                extra(
+                        RecordLimits.SESSION_META.allows(metas) ? merge(metas) : Map.of(),
+                        activeRoles),
+                authenticated.roles(),
+                authenticated.authentication());
+    }
+
     /** The OAuth 2 groups say how a user may log in, which must not change what callees see. */
     private static String authroleOf(List<String> roles) {
         List<String> candidates = new ArrayList<>(roles);
@@ -170,7 +191,7 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
 
     private Dict extra(Map<String, Object> meta, List<String> activeRoles) {
         Dict extra = authenticated.authextra().with("x_authroles", activeRoles);
-        return meta.isEmpty() ? extra : extra.with("meta", meta);
+        return meta.isEmpty() ? extra.without("meta") : extra.with("meta", meta);
     }
 
     /** Returns the metadata of the user, followed by that of the groups. */

@@ -385,7 +385,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (identity.authrole().equals(Identity.TRUSTED) || !policy.isSecured()) {
             return new UnrestrictedPermissions(this, policy.reference(CompiledPermissions.NONE));
         }
-        AccountPermissions granted =
+        GrantedPermissions granted =
                 identity.authprovider().equals(Identity.REALM_USER)
                         ? userSessionPermissions(policy, identity)
                         : externalSessionPermissions(policy, identity);
@@ -394,7 +394,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
         return realmAuthorizer == null && roleAuthorizers.isEmpty()
                 ? granted
                 : new DynamicPermissions(
-                        granted, authorizer, realmAuthorizer, roleAuthorizers, this, identity);
+                        granted,
+                        authorizer,
+                        realmAuthorizer,
+                        roleAuthorizers,
+                        this,
+                        granted.identity());
     }
 
     List<String> activeRoles(EffectiveRealmPolicy policy, Identity identity) {
@@ -410,7 +415,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles());
     }
 
-    private AccountPermissions externalSessionPermissions(
+    private GrantedPermissions externalSessionPermissions(
             EffectiveRealmPolicy policy, Identity identity) {
         Authentication verified = identity.authentication();
         boolean isRevocable = verified != null && verified.token() != null;
@@ -466,7 +471,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
      * Computes a user's permissions. The epoch is read before the user so that no concurrent change
      * is missed.
      */
-    private AccountPermissions userSessionPermissions(
+    private GrantedPermissions userSessionPermissions(
             EffectiveRealmPolicy policy, Identity identity) {
         int stripe = UserChangeCounters.stripe(identity.authid());
         int epoch = epochs.get(stripe);
@@ -474,7 +479,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         CompiledPermissions granted = userPermissions(policy, identity);
         return new GrantedPermissions(
                 this,
-                identity,
+                withCurrentRoles(policy, identity),
                 policy.reference(granted.shared()),
                 granted.user(),
                 epochs,
@@ -482,6 +487,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 epoch,
                 account.filter(found -> isReplaced(identity, found)).isPresent(),
                 account.map(Account::nameOwnedSince).orElse(0L));
+    }
+
+    private Identity withCurrentRoles(EffectiveRealmPolicy policy, Identity identity) {
+        var resolver = new RoleResolver(policy, identity, Dict.EMPTY);
+        return account(identity)
+                .map(user -> resolver.withRoles(user, currentRoles(policy, identity, user)))
+                .orElse(identity);
     }
 
     private CompiledPermissions userPermissions(EffectiveRealmPolicy policy, Identity identity) {

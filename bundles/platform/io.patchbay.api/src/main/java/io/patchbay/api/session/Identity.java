@@ -14,8 +14,8 @@ import java.util.List;
  * @param authmethod the authentication method
  * @param authprovider the authentication provider
  * @param authextra additional authentication details, sent in WELCOME
- * @param roles the active groups. If empty, a realm user has all of its groups, and any other
- *     principal has only {@code authrole}
+ * @param roles the groups to which the session is limited. If empty, a realm user has all of its
+ *     groups, and any other principal has only {@code authrole}
  * @param authentication the facts that the realm verified at login; before admission, null or
  *     {@link Authentication#unbound}; null for sessions that a bundle opens without a login
  */
@@ -88,16 +88,13 @@ public record Identity(
     }
 
     /**
-     * Returns the roles that the session was admitted with. {@code authextra.x_authroles} counts
-     * only for realm users, because the router sets it only for them.
+     * Returns the session's roles. For a realm user, they follow its groups, and the router keeps
+     * them in {@code authextra.x_authroles}. For others, that key does not count.
      */
     public List<String> activeRoles() {
-        if (!roles.isEmpty()) {
-            return roles;
-        }
         if (authprovider.equals(REALM_USER) && authextra.has("x_authroles")) {
             return authextra.strings("x_authroles");
         }
-        return authrole.isEmpty() ? List.of() : List.of(authrole);
+        return !roles.isEmpty() || authrole.isEmpty() ? roles : List.of(authrole);
     }
 }

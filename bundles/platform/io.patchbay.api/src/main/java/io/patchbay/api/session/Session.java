@@ -22,7 +22,11 @@ public interface Session {
 
     Uri realm();
 
-    /** Returns the identity. Only its {@code authentication} changes, at each renewal. */
+    /**
+     * Returns the identity. Its {@code authentication} changes at each renewal. The {@code
+     * authrole} and the active roles of a realm user follow its groups, and are updated at the
+     * latest by {@link #permissions}.
+     */
     Identity identity();
 
     ConnectionInfo connection();

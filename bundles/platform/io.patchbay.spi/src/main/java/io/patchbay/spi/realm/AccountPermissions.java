@@ -2,7 +2,10 @@ package io.patchbay.spi.realm;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permissions of a session, and what the router must know about the account behind its authid.
@@ -10,6 +13,11 @@ import io.patchbay.wamp.Uri;
  * defaults describe a client without an account in the realm. Thread-safe.
  */
 public interface AccountPermissions extends SessionPermissions {
+    /** Returns the session's identity with its current roles, or null if they cannot change. */
+    default @Nullable Identity identity() {
+        return null;
+    }
+
     /**
      * Returns whether the session's authid now names a different account than the one that
      * authenticated. The router closes such a session.

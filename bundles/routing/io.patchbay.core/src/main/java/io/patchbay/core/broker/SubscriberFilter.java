@@ -160,8 +160,11 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) imp
 
     /** Returns whether the session passes the filter. Thread-safe. */
     boolean includes(RouterSession session) {
-        return session.id() != excludedSession
-                && (lists.isEmpty() || includes(session.id(), session.identity()));
+        if (session.id() == excludedSession || lists.isEmpty()) {
+            return session.id() != excludedSession;
+        }
+        session.permissions(); // updates the roles if the user's groups have just changed
+        return includes(session.id(), session.identity());
     }
 
     private boolean includes(long session, Identity identity) {

@@ -208,7 +208,12 @@ final class ChannelReader {
                 ValueReader body = format.newReader();
                 body.reset(data, bodyOffset, bodyLength);
                 Dict details = Dict.of(body.readMap(new DecodeBudget()));
-                remoteCallers.add(RemoteCallerSession.open(channel, realm, session, details));
+                RemoteCallerSession known = remoteCallers.get(session);
+                if (known == null) {
+                    remoteCallers.add(RemoteCallerSession.open(channel, realm, session, details));
+                } else if (!known.isRefused) {
+                    known.session.renew(RemoteCallerSession.identity(details));
+                }
             }
             return;
         }

@@ -56,8 +56,8 @@ final class FrameType {
     static final int SYNC_COMPLETE = 11;
 
     /**
-     * Precedes a session's first forwarded call. Has the header of {@link #MESSAGE}, followed by a
-     * map of the caller's session details.
+     * Precedes a session's first forwarded call, and the first after its role has changed. Has the
+     * header of {@link #MESSAGE}, followed by a map of the caller's session details.
      */
     static final int CALLER_OPEN = 12;
 

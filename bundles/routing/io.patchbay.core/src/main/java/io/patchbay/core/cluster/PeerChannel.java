@@ -67,6 +67,7 @@ final class PeerChannel implements ResumableChannelHandler {
         final RouterSession caller;
         final Runnable closeListener;
         long forwardedCalls;
+        @Nullable String authrole;
 
         AnnouncedCaller(Realm realm, RouterSession caller) {
             this.realm = realm;
@@ -168,16 +169,21 @@ final class PeerChannel implements ResumableChannelHandler {
         return announcedCallers.get(caller.id()) != null;
     }
 
-    /** Sends a caller's session details, unless the peer has them. */
+    /** Sends a caller's session details, unless the peer has them with its current role. */
     void announceCaller(Realm realm, RouterSession caller) {
-        if (isAnnounced(caller)) {
-            return;
+        AnnouncedCaller announced = announcedCallers.get(caller.id());
+        if (announced == null) {
+            announced = new AnnouncedCaller(realm, caller);
+            announcedCallers.put(caller.id(), announced);
+            Runnable closeListener = announced.closeListener;
+            caller.loop().execute(() -> caller.addCloseListener(closeListener));
         }
-        var announced = new AnnouncedCaller(realm, caller);
-        announcedCallers.put(caller.id(), announced);
-        writer.sendCallerOpen(
-                realm.clusterName(), caller.id(), RemoteCallerSession.callerDetails(caller));
-        caller.loop().execute(() -> caller.addCloseListener(announced.closeListener));
+        String authrole = caller.identity().authrole();
+        if (!authrole.equals(announced.authrole)) {
+            announced.authrole = authrole;
+            writer.sendCallerOpen(
+                    realm.clusterName(), caller.id(), RemoteCallerSession.callerDetails(caller));
+        }
     }
 
     /** Withdraws a caller that the peer has found idle, unless a call has crossed that report. */

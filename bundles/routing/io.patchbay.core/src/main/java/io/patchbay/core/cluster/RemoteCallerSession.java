@@ -98,7 +98,7 @@ final class RemoteCallerSession extends ChannelSession implements RemoteCallerNo
                 : FEATURES;
     }
 
-    private static Identity identity(Dict details) {
+    static Identity identity(Dict details) {
         return new Identity(
                 details.string("authid", ""),
                 details.string("authrole", ""),

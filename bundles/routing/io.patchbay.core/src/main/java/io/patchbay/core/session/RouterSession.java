@@ -160,11 +160,18 @@ public final class RouterSession implements Session, FlowControlled {
         memory.account().reserve(SessionMemory.SESSION_BYTES + sizeOf(identity));
     }
 
-    /** Applies the identity that the realm admitted in a renewal. */
+    /** Applies the identity from a renewal, or from the node of a remote caller. */
     public void renew(Identity renewed) {
-        memory.account().adjust(sizeOf(renewed) - sizeOf(identity));
-        identity = renewed;
-        authorization.refreshPermissions();
+        authorization.load(renewed);
+    }
+
+    /** Only for {@link SessionAuthorization}, which holds its lock. */
+    void setIdentity(Identity current) {
+        Identity previous = identity;
+        identity = current;
+        if (!current.equals(previous)) {
+            memory.account().adjust(sizeOf(current) - sizeOf(previous));
+        }
     }
 
     /** Returns the estimated heap size in bytes of an identity. */

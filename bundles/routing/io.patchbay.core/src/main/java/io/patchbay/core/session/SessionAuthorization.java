@@ -5,6 +5,7 @@ import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.AuthorizationRequest;
 import io.patchbay.api.permission.AuthorizerDecision;
+import io.patchbay.api.session.Identity;
 import io.patchbay.spi.realm.AccountPermissions;
 import io.patchbay.spi.realm.AuthorizerPlugins.Veto;
 import io.patchbay.spi.traffic.TraceStep;
@@ -14,6 +15,7 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -168,9 +170,15 @@ public final class SessionAuthorization {
         return current != null && current.isCurrent() ? current : refreshPermissions();
     }
 
-    /** Reloads the permissions from the realm's security policy. Thread-safe. */
+    /** Reloads the permissions and roles from the realm's security policy. Thread-safe. */
     public synchronized AccountPermissions refreshPermissions() {
-        AccountPermissions loaded = session.policy().security().permissions(session.identity());
+        return load(session.identity());
+    }
+
+    /** Replaces the identity and the permissions together, so that a refresh cannot undo either. */
+    synchronized AccountPermissions load(Identity identity) {
+        AccountPermissions loaded = session.policy().security().permissions(identity);
+        session.setIdentity(Objects.requireNonNullElse(loaded.identity(), identity));
         permissions = loaded;
         return loaded;
     }

@@ -1,6 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Session;
 import io.patchbay.wamp.format.LetterCase;
 
@@ -71,9 +72,10 @@ public record SecurityScheme(
         if (scopeSets.contains(List.of())) {
             return true;
         }
+        SessionPermissions permissions = session.permissions(); // also updates the roles
         List<String> roles = session.identity().activeRoles();
         var held = new HashSet<>(lowerCase(roles));
-        held.addAll(session.permissions().groupsOf(roles));
+        held.addAll(permissions.groupsOf(roles));
         return scopeSets.stream().anyMatch(set -> held.containsAll(lowerCase(set)));
     }
 
