@@ -32,6 +32,11 @@ final class SoakResources {
     /** Unlike the buffer pool beans, this also counts what Netty allocates through Unsafe. */
     static final String JVM_OPTION = "-XX:NativeMemoryTracking=summary";
 
+    /**
+     * Omits the idle threads of the bridges' pool, whose number follows the load of the machine.
+     */
+    private static final Pattern THREAD = Pattern.compile("(?m)^\"(?!bridge-idle\").*\" #\\d+ ");
+
     private static final double MIB = 1 << 20;
     private static final List<String> COLORS = List.of("#4493f8", "#e8a33d", "#3fa66b");
 
@@ -79,18 +84,17 @@ final class SoakResources {
                 String histogram = diagnose(jvm, "gcClassHistogram");
                 String prefix = "n%d-third%d-".formatted(node + 1, third(minute));
                 Files.writeString(output.resolve(prefix + "histogram.txt"), histogram);
-                Files.writeString(
-                        output.resolve(prefix + "threads.txt"), diagnose(jvm, "threadPrint"));
+                String threads = diagnose(jvm, "threadPrint");
+                Files.writeString(output.resolve(prefix + "threads.txt"), threads);
                 String nativeMemory = diagnose(jvm, "vmNativeMemory", "scale=b");
                 var metaspace =
                         (CompositeData) attribute(jvm, "MemoryPool,name=Metaspace", "Usage");
-                var threads = (Number) attribute(jvm, "Threading", "ThreadCount");
                 var descriptors =
                         (Number) attribute(jvm, "OperatingSystem", "OpenFileDescriptorCount");
                 values.put(Resource.HEAP, find("Total +\\d+ +(\\d+)", histogram) / MIB);
                 values.put(Resource.DIRECT, find("Other \\(reserved=(\\d+)", nativeMemory) / MIB);
                 values.put(Resource.METASPACE, MemoryUsage.from(metaspace).getUsed() / MIB);
-                values.put(Resource.THREADS, threads.doubleValue());
+                values.put(Resource.THREADS, (double) THREAD.matcher(threads).results().count());
                 values.put(
                         Resource.DESCRIPTORS,
                         descriptors.doubleValue() - countOpenCopies(nodes.get(node)));
