@@ -57,6 +57,10 @@ public final class RouterSession implements Session, FlowControlled {
     private final long id;
     private final RealmPolicy policy;
     private volatile Identity identity;
+
+    /** False for a surrogate, whose owner accounts for its memory and which is never closed. */
+    private volatile boolean isCharged;
+
     private final ConnectionInfo connection;
     private final ClientFeatures features;
     private final SessionContext context;
@@ -157,6 +161,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Charges the session itself; {@link #close} releases it. */
     public void chargeSession() {
+        isCharged = true;
         memory.account().reserve(SessionMemory.SESSION_BYTES + sizeOf(identity));
     }
 
@@ -169,7 +174,7 @@ public final class RouterSession implements Session, FlowControlled {
     void setIdentity(Identity current) {
         Identity previous = identity;
         identity = current;
-        if (!current.equals(previous)) {
+        if (isCharged && !current.equals(previous)) {
             memory.account().adjust(sizeOf(current) - sizeOf(previous));
         }
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +37,7 @@ class RoleChangeTest {
               "sources": [
                 {"usernames": "all", "authmethod": "ticket", "cidr": "127.0.0.0/8"},
                 {"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "127.0.0.0/8"}],
-              "grants": [{"roles": ["anonymous", "ann"], "uri": "com.", "match": "prefix",
+              "grants": [{"roles": ["anonymous", "ann"], "uri": "", "match": "prefix",
                 "permissions": ["wamp.publish", "wamp.subscribe", "wamp.register", "wamp.call"]}]}]
             """;
 
@@ -134,6 +135,26 @@ class RoleChangeTest {
         ann.permissions();
         assertThat(ann.identity().authextra().has("meta")).isFalse();
         assertThat(ann.memory().account().bytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void backupPublishesTestamentWithCurrentRoleAndKeepsNoMemory() {
+        setGroups("globex");
+        TestClient subscriber = other.join();
+        subscriber.subscribe(URI);
+        TestClient ann = joinAnn("");
+        ann.call("wamp.session.add_testament", URI, List.of());
+        ann.next(Message.Result.class);
+
+        setGroups("acme");
+        home.unlink();
+        other.advance(Duration.ofMinutes(5));
+
+        assertThat(subscriber.next(Message.Event.class).details().string("publisher_authrole"))
+                .isEqualTo("acme");
+        subscriber.disconnect();
+        other.settle();
+        assertThat(other.realm().policy().memory().used()).isZero();
     }
 
     @Test
