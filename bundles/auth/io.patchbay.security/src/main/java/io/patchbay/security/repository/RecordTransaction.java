@@ -67,6 +67,7 @@ public final class RecordTransaction implements RecordView {
                 new RecordTransaction(stored, writer.origin(), writer.clock(), writer.random());
         T result = operation.apply(nested);
         stored.writes.putAll(nested.stored.writes);
+        stored.writtenIds.addAll(nested.stored.writtenIds);
         nested.stored.writes.keySet().forEach(stored.fallbacks::remove);
         stored.fallbacks.putAll(nested.stored.fallbacks);
         stored.view = null;
@@ -306,6 +307,7 @@ public final class RecordTransaction implements RecordView {
                 .filter(id -> id.map().equals(RecordId.REVOCATIONS) && !hasChildIn(id, removed))
                 .forEach(droppable::add);
         stored.view = null;
+        stored.writtenIds.removeAll(droppable);
         isPartial |= stored.writes.keySet().removeAll(droppable);
         return isPartial || hasDiscarded;
     }
@@ -369,6 +371,9 @@ public final class RecordTransaction implements RecordView {
         private final Map<RecordId, Optional<byte[]>> writes = new LinkedHashMap<>();
         private final Map<RecordId, Optional<byte[]>> reads = new HashMap<>();
 
+        /** The keys of the writes, sorted so that a scan visits only those with its prefix. */
+        private final NavigableSet<RecordId> writtenIds = new TreeSet<>();
+
         /** Smaller values for some of the writes, in case a quota refuses them. */
         private final Map<RecordId, byte[]> fallbacks = new HashMap<>();
 
@@ -389,6 +394,7 @@ public final class RecordTransaction implements RecordView {
         void write(RecordId id, byte @Nullable [] value) {
             reads.computeIfAbsent(id, base::read);
             writes.put(id, Optional.ofNullable(value));
+            writtenIds.add(id);
             fallbacks.remove(id);
             view = null;
         }
@@ -407,20 +413,19 @@ public final class RecordTransaction implements RecordView {
                     (id, value) -> {
                         if (!writes.containsKey(id)) {
                             // Operations rewrite the groups and grants that they list, but not the
-                            // users,
-                            // of which there may be millions.
+                            // users, of which there may be millions.
                             if (map.equals(RecordId.GROUPS) || map.equals(RecordId.GRANTS)) {
                                 reads.putIfAbsent(id, Optional.of(value));
                             }
                             visitor.accept(id, value);
                         }
                     });
-            writes.forEach(
-                    (id, value) -> {
-                        if (id.map().equals(map) && id.key().startsWith(prefix)) {
-                            value.ifPresent(bytes -> visitor.accept(id, bytes));
-                        }
-                    });
+            for (RecordId id : writtenIds.tailSet(new RecordId(map, prefix), true)) {
+                if (!id.map().equals(map) || !id.key().startsWith(prefix)) {
+                    break;
+                }
+                read(id).ifPresent(bytes -> visitor.accept(id, bytes));
+            }
         }
 
         @Override
