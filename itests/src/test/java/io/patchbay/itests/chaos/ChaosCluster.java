@@ -1,5 +1,6 @@
 package io.patchbay.itests.chaos;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
@@ -71,7 +72,7 @@ final class ChaosCluster implements AutoCloseable {
     private final History history;
     private final List<RouterProcess> routers = new ArrayList<>();
     private final List<SkewedClock> clocks = new ArrayList<>();
-    private final Executor executor = task -> Thread.ofVirtual().start(task);
+    private final Executor executor = Background::start;
 
     /** The latest fault of each router. A router has at most one fault in progress. */
     private final List<CompletableFuture<Void>> activeFaults = new ArrayList<>();

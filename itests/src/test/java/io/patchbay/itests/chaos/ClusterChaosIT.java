@@ -9,6 +9,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.patchbay.itests.brokers.Prerequisite;
+import io.patchbay.itests.client.Background;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,7 +146,7 @@ class ClusterChaosIT {
                 () -> eventually().until(() -> credentials.revoke(ticket, 1)),
                 () -> {
                     Runnable lookUp = () -> awaitAnswer(() -> probe.isAnswered(0));
-                    var lookup = CompletableFuture.runAsync(lookUp, Thread::startVirtualThread);
+                    var lookup = CompletableFuture.runAsync(lookUp, Background::start);
                     awaitAnswer(() -> credentials.isAnswered(ticket, 0));
                     lookup.join();
                 });

@@ -1,5 +1,6 @@
 package io.patchbay.itests.chaos;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
@@ -43,9 +44,9 @@ final class EventStreams implements AutoCloseable {
             client.subscribe(TOPIC);
             long index = clients.size();
             clients.add(client);
-            Thread.ofVirtual().start(() -> receive(client, index));
+            Background.start(() -> receive(client, index));
         }
-        publisher = Thread.ofVirtual().start(this::publish);
+        publisher = Background.start(this::publish);
     }
 
     private void publish() {

@@ -1,5 +1,6 @@
 package io.patchbay.itests.chaos;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
@@ -27,7 +28,7 @@ final class GrantWorkload implements AutoCloseable {
 
     GrantWorkload(List<InetSocketAddress> nodes) {
         this.nodes = nodes;
-        this.thread = Thread.ofVirtual().start(this::run);
+        this.thread = Background.start(this::run);
     }
 
     private static Caller joinAsOperator(InetSocketAddress node) throws IOException {

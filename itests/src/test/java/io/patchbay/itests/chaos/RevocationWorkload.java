@@ -1,5 +1,6 @@
 package io.patchbay.itests.chaos;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
@@ -38,7 +39,7 @@ final class RevocationWorkload implements AutoCloseable {
     RevocationWorkload(List<InetSocketAddress> nodes, Violations violations) {
         this.nodes = nodes;
         this.violations = violations;
-        this.thread = Thread.ofVirtual().start(this::run);
+        this.thread = Background.start(this::run);
     }
 
     private static <T> T pick(List<T> items) {

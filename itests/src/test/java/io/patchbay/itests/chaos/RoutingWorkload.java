@@ -1,5 +1,6 @@
 package io.patchbay.itests.chaos;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
@@ -50,7 +51,7 @@ final class RoutingWorkload implements AutoCloseable {
         this.procedure = procedure;
         this.procedures = procedures;
         this.violations = violations;
-        this.thread = Thread.ofVirtual().start(this::run);
+        this.thread = Background.start(this::run);
     }
 
     String procedure() {
@@ -130,7 +131,7 @@ final class RoutingWorkload implements AutoCloseable {
 
         void receiveLoop() throws IOException {
             client.request(Wamp.SUBSCRIBE, Map.of(), TOPIC);
-            Thread sender = Thread.ofVirtual().start(this::sendLoop);
+            Thread sender = Background.start(this::sendLoop);
             try {
                 List<Object> message = client.receive();
                 while (message != null && (long) message.get(0) != Wamp.GOODBYE) {

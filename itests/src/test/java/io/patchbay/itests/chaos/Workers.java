@@ -1,5 +1,7 @@
 package io.patchbay.itests.chaos;
 
+import io.patchbay.itests.client.Background;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ final class Workers implements AutoCloseable {
                         LockSupport.parkNanos(pause.toNanos());
                     }
                 };
-        running.add(CompletableFuture.runAsync(loop, Thread.ofVirtual()::start));
+        running.add(CompletableFuture.runAsync(loop, Background::start));
     }
 
     /** Waits for the current steps, and throws if a step has failed unexpectedly. */

@@ -64,7 +64,7 @@ public final class LoadGenerator implements AutoCloseable {
             load.close();
             throw e;
         }
-        load.members.forEach(member -> Thread.ofVirtual().start(member::read));
+        load.members.forEach(member -> Background.start(member::read));
         load.pacer = Thread.ofPlatform().daemon().name("load").start(load::pace);
         return load;
     }

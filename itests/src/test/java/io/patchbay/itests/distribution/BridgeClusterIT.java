@@ -4,6 +4,7 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 
 import org.junit.jupiter.api.Test;
@@ -124,7 +125,7 @@ class BridgeClusterIT {
                 RouterProcess n2 = replicatingNode("n2", seed(n1), server);
                 RouterProcess n3 = replicatingNode("n3", seed(n1), server)) {
             server.respondWith(503);
-            Thread starting = Thread.ofVirtual().start(() -> start(n2));
+            Thread starting = Background.start(() -> start(n2));
             start(n3);
             starting.join();
             try (var publisher = new NumberPublisher(n1)) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.MqttBroker;
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Exercises;
@@ -295,18 +296,17 @@ class BrokersIT {
             throws IOException {
         Client callee = join(router);
         callee.register("com.example.work");
-        Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try {
-                                while (processed.size() < limit) {
-                                    handleInvocation(callee, processed, limit);
-                                }
-                                callee.close();
-                            } catch (IOException | AssertionError e) {
-                                // The callee or the router closed the connection.
-                            }
-                        });
+        Background.start(
+                () -> {
+                    try {
+                        while (processed.size() < limit) {
+                            handleInvocation(callee, processed, limit);
+                        }
+                        callee.close();
+                    } catch (IOException | AssertionError e) {
+                        // The callee or the router closed the connection.
+                    }
+                });
         return callee;
     }
 

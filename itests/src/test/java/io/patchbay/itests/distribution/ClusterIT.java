@@ -7,6 +7,7 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
@@ -78,7 +79,7 @@ class ClusterIT {
     private static Client callee(RouterProcess node, String result) throws IOException {
         Client callee = client(node);
         callee.register(PROCEDURE);
-        Thread.ofVirtual().start(() -> serve(callee, result));
+        Background.start(() -> serve(callee, result));
         return callee;
     }
 

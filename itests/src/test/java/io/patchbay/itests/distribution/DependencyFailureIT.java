@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 
 import org.junit.jupiter.api.Test;
@@ -168,7 +169,7 @@ class DependencyFailureIT {
                     callee.close();
                     Caller next = own(router.caller(fault, "boss"));
                     eventually().until(() -> next.registerError(procedure) == null);
-                    Thread.startVirtualThread(() -> next.answerAll(true));
+                    Background.start(() -> next.answerAll(true));
                 });
     }
 

@@ -2,6 +2,8 @@ package io.patchbay.itests.distribution;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.patchbay.itests.client.Background;
+
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -40,7 +42,7 @@ final class ForwardingCheck implements AutoCloseable {
     record Message(String startLine, List<String> headers, String body) {}
 
     ForwardingCheck() throws IOException {
-        Thread.startVirtualThread(this::accept);
+        Background.start(this::accept);
     }
 
     int port() {
@@ -51,7 +53,7 @@ final class ForwardingCheck implements AutoCloseable {
         try {
             while (true) {
                 Socket socket = server.accept();
-                Thread.startVirtualThread(() -> serve(socket));
+                Background.start(() -> serve(socket));
             }
         } catch (IOException closed) {
             // The test has ended.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class GatewayCapacityIT {
                     router.process().etc("io.patchbay.http-public.cfg"),
                     "\nresponse.timeout = 10m\n",
                     StandardOpenOption.APPEND);
-            Thread.startVirtualThread(() -> serve(upstream));
+            Background.start(() -> serve(upstream));
             var action =
                     Map.of(
                             "type",
@@ -84,7 +85,7 @@ class GatewayCapacityIT {
         try {
             while (true) {
                 Socket socket = upstream.accept();
-                Thread.startVirtualThread(
+                Background.start(
                         () -> {
                             try (socket) {
                                 readHead(socket.getInputStream());

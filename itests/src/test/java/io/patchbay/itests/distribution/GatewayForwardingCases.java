@@ -2,6 +2,7 @@ package io.patchbay.itests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.json.Json;
 
 import org.junit.jupiter.api.Test;
@@ -165,7 +166,7 @@ interface GatewayForwardingCases {
                 var sent = new byte[8 << 20];
                 new Random(1).nextBytes(sent);
                 var received = new FutureTask<>(() -> in.readNBytes(sent.length));
-                Thread.startVirtualThread(received);
+                Background.start(received);
                 socket.getOutputStream().write(sent);
                 assertThat(Arrays.mismatch(received.get(), sent)).isEqualTo(-1);
             }

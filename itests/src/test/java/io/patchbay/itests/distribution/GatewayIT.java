@@ -5,6 +5,7 @@ import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.json.Json;
 import io.swagger.v3.parser.OpenAPIV3Parser;
@@ -429,7 +430,7 @@ class GatewayIT implements GatewayForwardingCases {
                     Json.read(spec.replace("UPSTREAM", url).getBytes(StandardCharsets.UTF_8)));
             HttpRequest download = request("/probed/x").header("x-request-id", "probed").build();
             var sockets = new CopyOnWriteArrayList<Socket>();
-            Thread.startVirtualThread(() -> failOnceAndThenStall(server, sockets));
+            Background.start(() -> failOnceAndThenStall(server, sockets));
 
             assertThat(http.send(download, BodyHandlers.discarding()).statusCode()).isEqualTo(500);
             assertThat(router.awaitLog("Upstream request failed", "probed"))

@@ -5,6 +5,7 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.HandshakeFailedException;
@@ -189,7 +190,7 @@ class HotDeployByFilesIT {
         // The error in another file shows that the router has polled while this one was truncated.
         Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout = later");
         var logged = new FutureTask<>(() -> router.awaitLog("ERROR", "hello.timeout = later"));
-        Thread.startVirtualThread(logged);
+        Background.start(logged);
         while (!logged.isDone()) {
             Files.writeString(file, "");
         }

@@ -267,7 +267,7 @@ class ManagementFloodIT {
             ManagedRouter router, Attacker attacker, List<Procedure> procedures) throws Exception {
         var isUnderWay = new CountDownLatch(1);
         String target = "target-of-" + attacker.user;
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        try (ExecutorService threads = Executors.newCachedThreadPool();
                 Caller owner = router.caller(OTHER_REALM, "owner");
                 Caller colleague = router.caller(ManagedRouter.REALM, "limited");
                 Caller victim = router.caller(OTHER_REALM, target)) {

@@ -3,6 +3,7 @@ package io.patchbay.itests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.brokers.KafkaBroker;
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
@@ -85,17 +86,16 @@ final class NumberPublisher implements AutoCloseable {
 
     /** Starts a thread that publishes sequentially until the flag is set. */
     Thread publishUntil(AtomicBoolean stopped) {
-        return Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try {
-                                for (int n = 0; !stopped.get(); n += 10) {
-                                    publish(n, 10);
-                                }
-                            } catch (IOException e) {
-                                throw new UncheckedIOException(e);
-                            }
-                        });
+        return Background.start(
+                () -> {
+                    try {
+                        for (int n = 0; !stopped.get(); n += 10) {
+                            publish(n, 10);
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
     }
 
     List<String> acknowledged() {

@@ -2,6 +2,7 @@ package io.patchbay.itests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
@@ -439,7 +440,7 @@ class OrderAndLossIT {
     private CompletableFuture<Void> start(Actor actor) {
         var random = new Random(seeds.nextLong());
         var done = new CompletableFuture<Void>();
-        Thread.startVirtualThread(
+        Background.start(
                 () -> {
                     try {
                         actor.run(random);

@@ -5,6 +5,7 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -252,7 +254,7 @@ class RollingUpgradeIT {
 
         private static FutureTask<Long> start(Callable<Long> task) {
             var future = new FutureTask<>(task);
-            Thread.ofVirtual().start(future);
+            Background.start(future);
             return future;
         }
 
@@ -292,6 +294,12 @@ class RollingUpgradeIT {
                     receiver) {
                 long sent = sending.get();
                 assertThat(receiving.get()).isEqualTo(sent);
+            } catch (ExecutionException e) {
+                // A receiver that has failed on a lost event makes the next call time out.
+                if (receiving.state() == Future.State.FAILED) {
+                    e.addSuppressed(receiving.exceptionNow());
+                }
+                throw e;
             }
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
@@ -367,8 +368,7 @@ class SystemBundlesIT {
     }
 
     private static CompletableFuture<Void> deployAsync(String operation, String bundle) {
-        return CompletableFuture.runAsync(
-                () -> deploy(operation, bundle), Thread::startVirtualThread);
+        return CompletableFuture.runAsync(() -> deploy(operation, bundle), Background::start);
     }
 
     private void readState() throws IOException {

@@ -41,7 +41,7 @@ public final class TcpProxy implements AutoCloseable {
         }
         this.targetPort = targetPort;
         this.identifier = identifier;
-        Thread.ofVirtual().start(this::accept);
+        Thread.ofPlatform().daemon().start(this::accept);
     }
 
     public int port() {
@@ -111,7 +111,7 @@ public final class TcpProxy implements AutoCloseable {
     private void accept() {
         try {
             while (true) {
-                Thread.ofVirtual().start(new Tunnel(server.accept())::run);
+                Thread.ofPlatform().daemon().start(new Tunnel(server.accept())::run);
             }
         } catch (IOException closed) {
             // The proxy was closed.
@@ -139,7 +139,7 @@ public final class TcpProxy implements AutoCloseable {
                 target.setTcpNoDelay(true);
                 target.connect(new InetSocketAddress(server.getInetAddress(), targetPort));
                 // The client may wait for a greeting before it identifies itself.
-                Thread.ofVirtual().start(this::forwardResponses);
+                Thread.ofPlatform().daemon().start(this::forwardResponses);
                 var in = new BufferedInputStream(client.getInputStream());
                 in.mark(Integer.MAX_VALUE);
                 name = identifier.identify(in);
