@@ -37,6 +37,7 @@
          The routers that they start do verify bytecode. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
+    <test.timeout>10m</test.timeout>
     <!-- JUnit tags that select the integration tests: "smoke" runs in every build, "extended" only on request. -->
     <it.groups>smoke</it.groups>
     <it.excludedGroups>extended</it.excludedGroups>
@@ -323,6 +324,7 @@
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <!-- Finds every leak, but does not record a stack trace at each access to a buffer. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <patchbay.skip.report>${skip.report}</patchbay.skip.report>
             </systemPropertyVariables>
           </configuration>
@@ -337,6 +339,7 @@
             <excludedGroups>${it.excludedGroups}</excludedGroups>
             <argLine>${test.jvm.short}</argLine>
             <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <patchbay.skip.report>${skip.report}</patchbay.skip.report>
             </systemPropertyVariables>
             <environmentVariables>

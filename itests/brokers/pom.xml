@@ -18,6 +18,19 @@
 
   <dependencies>
     <dependency>
+      <!-- The tests that start a broker provide it; the broker's own process does not need it. -->
+      <groupId>io.patchbay</groupId>
+      <artifactId>io.patchbay.testsupport</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <version>4.4.0</version>

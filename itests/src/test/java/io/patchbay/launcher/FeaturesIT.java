@@ -7,6 +7,7 @@ import io.patchbay.deployer.feature.FeatureCatalog;
 import io.patchbay.deployer.feature.FeatureSelection;
 import io.patchbay.deployer.framework.BundleResolver;
 import io.patchbay.deployer.repository.BundleJar;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -85,13 +86,13 @@ class FeaturesIT {
         var wiring = framework.context().getBundle(0).adapt(FrameworkWiring.class);
         var refreshed = new CompletableFuture<FrameworkEvent>();
         wiring.refreshBundles(bundles, refreshed::complete);
-        refreshed.get(1, TimeUnit.MINUTES);
+        refreshed.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         assertThat(wiring.getRemovalPendingBundles()).isEmpty();
     }
 
     @Test
     void selectionFileListsEveryFeatureWithItsDefault() throws Exception {
-        assertThat(Files.readAllLines(HOME.resolve("etc/features.properties")))
+        assertThat(Files.readAllLines(HOME.resolve("sdk/etc/features.properties")))
                 .containsAll(
                         features().stream()
                                 .filter(name -> !name.equals("core"))

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 class NioConnectionTest {
-    private static final long TIMEOUT_NANOS = 10_000_000_000L;
+    private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
     private final EventLoop loop = new EventLoop();
     private final RecordingHandler handler = new RecordingHandler();

@@ -39,6 +39,7 @@ class DependencyDirectionTest {
     private static final String DEPLOYER = "io.patchbay.deployer";
     private static final String TEST_KIT = "io.patchbay.testkit";
     private static final String TEST_SUPPORT = "io.patchbay.testsupport";
+    private static final String BROKERS = "io.patchbay.itests.brokers";
 
     /** Not a bundle. It reads features and checks jars with classes of the deployer. */
     private static final String LAUNCHER = "io.patchbay.launcher";
@@ -139,7 +140,7 @@ class DependencyDirectionTest {
                     CLI,
                     TEST_KIT,
                     TEST_SUPPORT,
-                    "io.patchbay.itests.brokers");
+                    BROKERS);
 
     /** Packages that are always allowed: build-time annotations and the JDK. */
     private static final String[] ANNOTATIONS = {
@@ -354,6 +355,7 @@ class DependencyDirectionTest {
                         .filter(other -> !(CONVERTERS.contains(bundle) && other.equals(SCHEMA)))
                         .filter(other -> !(bundle.equals(LAUNCHER) && other.equals(DEPLOYER)))
                         .filter(other -> !(bundle.equals(TEST_SUPPORT) && other.equals(TEST_KIT)))
+                        .filter(other -> !(bundle.equals(BROKERS) && other.equals(TEST_SUPPORT)))
                         .filter(other -> !(bundle.equals(CLI) && CLI_DEPENDENCIES.contains(other)))
                         .toList();
         return noClasses()

@@ -1,8 +1,9 @@
 package io.patchbay.itests.architecture;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
@@ -15,11 +16,11 @@ import io.patchbay.support.health.Problem;
 import io.patchbay.support.health.ProblemKind;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.StubSerializer;
+import io.patchbay.testsupport.Ports;
 import io.patchbay.testsupport.TestCertificate;
 import io.patchbay.transport.rawsocket.RawSocketTransport;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,6 @@ import org.osgi.framework.BundleContext;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -43,7 +43,6 @@ import javax.net.ssl.SSLSocket;
 
 /** The rules that every kind of listener obeys. */
 @Isolated // the problems of a node are static
-@Timeout(180)
 class ListenersTest {
     enum Kind {
         HTTP,
@@ -72,12 +71,11 @@ class ListenersTest {
         connect(expiring).close();
 
         TestCertificate renewed = certificate("live", -1);
-        await().atMost(Duration.ofMinutes(1)).until(() -> problems().isEmpty());
+        await().until(() -> problems().isEmpty());
         connect(renewed).close();
 
         certificate("live", -31);
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> problems().contains(ProblemKind.CERTIFICATE_REJECTED));
+        await().until(() -> problems().contains(ProblemKind.CERTIFICATE_REJECTED));
         connect(renewed).close();
 
         configure(certificate("expired", -31));
@@ -99,12 +97,10 @@ class ListenersTest {
             assertThatIOException().isThrownBy(() -> connect(second));
             assertThat(metrics().get("patchbay_listener_connections_dropped_total")).isOne();
 
-            properties.putAll(Map.of("port", freePort(), "connections.per.address.max", 0));
+            properties.putAll(Map.of("port", Ports.reserve(), "connections.per.address.max", 0));
             configure(second);
 
-            await().pollInterval(Duration.ofMillis(1))
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> isClosed(admitted));
+            await().pollInterval(Duration.ofMillis(1)).until(() -> isClosed(admitted));
         }
         connect(second).close();
         assertThat(problems()).isEmpty();
@@ -120,7 +116,7 @@ class ListenersTest {
 
     private void start(Kind kind, TestCertificate server) throws IOException {
         client = certificate("client", -1);
-        properties.putAll(Map.of("host", "127.0.0.1", "port", freePort()));
+        properties.putAll(Map.of("host", "127.0.0.1", "port", Ports.reserve()));
         properties.put("tls.client.ca.file", client.certificate());
         use(server);
         component =
@@ -216,11 +212,5 @@ class ListenersTest {
                     }
                 });
         return sums;
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -1,9 +1,9 @@
 package io.patchbay.itests.chaos;
 
 import static io.patchbay.itests.chaos.ChaosCluster.log;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

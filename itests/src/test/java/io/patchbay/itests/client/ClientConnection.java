@@ -1,5 +1,7 @@
 package io.patchbay.itests.client;
 
+import io.patchbay.testsupport.Timeouts;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Socket;
@@ -25,5 +27,6 @@ public interface ClientConnection extends Closeable {
     boolean ready() throws IOException;
 
     /** The socket timeout. */
-    int TIMEOUT_MS = 10_000;
+    /** The read timeout. The load profile shortens it, to check that a router stays responsive. */
+    int TIMEOUT_MS = Integer.getInteger("client.timeout.ms", Timeouts.WAIT_MILLIS);
 }

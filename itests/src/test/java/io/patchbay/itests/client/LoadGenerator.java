@@ -1,6 +1,6 @@
 package io.patchbay.itests.client;
 
-import static org.awaitility.Awaitility.await;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -21,8 +21,6 @@ import java.util.concurrent.locks.LockSupport;
 public final class LoadGenerator implements AutoCloseable {
     /** The distance in the ring between the two subscribers of a topic. */
     private static final int SECOND_SUBSCRIBER_OFFSET = 7;
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final List<Member> members = new ArrayList<>();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
@@ -82,7 +80,7 @@ public final class LoadGenerator implements AutoCloseable {
     /** Waits until the given number of further results and events has been received. */
     public void awaitMessages(int count) {
         long target = received.get() + count;
-        await().atMost(TIMEOUT).until(() -> received.get() >= target);
+        await().until(() -> received.get() >= target);
     }
 
     /** Stops sending. Messages in flight may still arrive. */

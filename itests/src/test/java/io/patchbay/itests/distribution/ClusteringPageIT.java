@@ -2,13 +2,12 @@ package io.patchbay.itests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.testsupport.Ports;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +34,7 @@ class ClusteringPageIT {
             Files.writeString(
                     installation.etc("patchbay.properties"),
                     "port.offset = $[env:PATCHBAY_PORT_OFFSET;default=0]\n");
-            String port = Integer.toString(freePort());
+            String port = Integer.toString(Ports.reserve());
             // The commands that inspect the cluster must run before it stops.
             String inspect =
                     blocks.get(3).replaceAll("(?m)^bin/patchbay \\S+ \\S+", "$0 --name n1");
@@ -50,12 +49,6 @@ class ClusteringPageIT {
                     .content()
                     .contains("linked with n1");
             assertThat(installation.etc("tls")).isDirectoryContaining("glob:**/n2.crt");
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -3,6 +3,7 @@ package io.patchbay.itests.distribution;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.patchbay.itests.client.Background;
+import io.patchbay.testsupport.Timeouts;
 
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -108,7 +109,7 @@ final class ForwardingCheck implements AutoCloseable {
     static Socket send(int port, String request, List<String> headers, String body)
             throws IOException {
         var socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(60_000);
+        socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         var head = new StringBuilder(request + " HTTP/1.1\r\nhost: localhost\r\n");
         headers.forEach(header -> head.append(header).append("\r\n"));
         if (!body.isEmpty()) {

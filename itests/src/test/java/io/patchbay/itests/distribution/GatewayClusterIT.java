@@ -10,7 +10,6 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +19,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -39,11 +37,6 @@ class GatewayClusterIT {
                 folder.resolve(name), "PATCHBAY_NODE_NAME", name, "PATCHBAY_CLUSTER_SEEDS", seeds);
     }
 
-    /** Allows time for anti-entropy, which pulls missed updates about every ten seconds. */
-    private static ConditionFactory awaitReplication() {
-        return eventually().atMost(Duration.ofSeconds(60));
-    }
-
     private int status(ManagedRouter node) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + node.process().port("http-public") + "/shared");
         return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
@@ -59,17 +52,17 @@ class GatewayClusterIT {
             eventually().until(() -> admin1.call(API + "list").error() == null);
             eventually().until(() -> admin2.call(API + "list").error() == null);
 
-            awaitReplication()
+            eventually()
                     .until(
                             () ->
                                     admin2.result("bondy.cluster.members")
                                             .equals(List.of("n1", "n2")));
 
             admin1.result(API + "load", spec());
-            awaitReplication().until(() -> status(n2) == 200);
+            eventually().until(() -> status(n2) == 200);
 
             admin2.result(API + "delete", "com.example.shared");
-            awaitReplication().until(() -> status(n1) == 404);
+            eventually().until(() -> status(n1) == 404);
 
             assertRevocationEndsRemoteSession(n1, admin1, n2);
             assertContractAppliesOnOtherNode(admin1, n2);
@@ -91,13 +84,11 @@ class GatewayClusterIT {
                         "entries",
                         List.of(entry)));
         try (Caller caller = other.operator()) {
-            awaitReplication()
-                    .until(() -> caller.call("add", 1).error().endsWith("invalid_argument"));
+            eventually().until(() -> caller.call("add", 1).error().endsWith("invalid_argument"));
 
             admin.result("bondy.interface.delete", "math");
 
-            awaitReplication()
-                    .until(() -> caller.call("add", 1).error().endsWith("no_such_procedure"));
+            eventually().until(() -> caller.call("add", 1).error().endsWith("no_such_procedure"));
         }
     }
 
@@ -146,7 +137,7 @@ class GatewayClusterIT {
                                         remote.process().port("rawsocket-default"), Format.JSON),
                                 Format.JSON)) {
             Object ticket = ((Map<?, ?>) joe.result("bondy.ticket.issue")).get("ticket");
-            awaitReplication()
+            eventually()
                     .until(
                             () ->
                                     remoteAdmin.call("bondy.ticket.verify", realm, ticket).error()

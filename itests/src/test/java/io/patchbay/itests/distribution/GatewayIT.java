@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.json.Json;
+import io.patchbay.testsupport.Timeouts;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
 
@@ -279,7 +280,8 @@ class GatewayIT implements GatewayForwardingCases {
             client.shutdownNow();
         }
 
-        assertThat(workshop.interrupted.poll(30, TimeUnit.SECONDS)).isNotNull();
+        assertThat(workshop.interrupted.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                .isNotNull();
     }
 
     @Test
@@ -352,13 +354,15 @@ class GatewayIT implements GatewayForwardingCases {
             RouterProcess.eventually().until(body::hasSubscribers);
 
             body.submit(ByteBuffer.allocate(1000));
-            assertThat(upstream.uploads.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(upstream.uploads.tryAcquire(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
             for (int i = 0; i < 50; i++) {
                 body.submit(ByteBuffer.allocate(100_000));
             }
             body.close();
 
-            assertThat(response.get(60, TimeUnit.SECONDS).body()).isEqualTo("5001000");
+            assertThat(response.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS).body())
+                    .isEqualTo("5001000");
         }
         var fixedLength =
                 send(

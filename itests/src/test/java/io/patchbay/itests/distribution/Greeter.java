@@ -9,8 +9,6 @@ import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.util.HashMap;
 import java.util.List;
@@ -60,11 +58,5 @@ final class Greeter {
     /** Waits until a call to the procedure succeeds. */
     static void await(Caller caller) {
         eventually().until(() -> caller.call(PROCEDURE).args().equals(List.of("hello")));
-    }
-
-    static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
+import io.patchbay.testsupport.Ports;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class KeycloakIT {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void documentedSettingsAdmitClerksAndExplainRefusals() throws Exception {
-        int port = Greeter.freePort();
+        int port = Ports.reserve();
         provider = "http://127.0.0.1:" + port;
         List<String> blocks = documentedBlocks();
         try (var router = new RouterProcess()) {

@@ -7,6 +7,7 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,7 +111,7 @@ class PresenceBenchmarkIT {
             for (Client member : members.subList(0, count)) {
                 member.request(Wamp.CALL, Map.of(), "wamp.presence.enter", arguments);
             }
-            boolean isKnown = round.unaware.await(1, TimeUnit.MINUTES);
+            boolean isKnown = round.unaware.await(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             long nanos = System.nanoTime() - start;
             assertThat(failures).isEmpty();
             assertThat(isKnown).isTrue();

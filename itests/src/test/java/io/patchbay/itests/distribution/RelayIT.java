@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Exercises;
+import io.patchbay.testsupport.Ports;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,7 +111,7 @@ class RelayIT {
         "bondy.router.bridge.remove"
     })
     void managesRelayAndReconnectsAfterRestarts() throws Exception {
-        int port = Greeter.freePort();
+        int port = Ports.reserve();
         String variable = "PATCHBAY_RAWSOCKET_PORT";
         try (ManagedRouter edge = ManagedRouter.start(folder.resolve("edge"));
                 ManagedRouter core =

@@ -3,6 +3,7 @@ package io.patchbay.itests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Caller;
+import io.patchbay.testsupport.Ports;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class RelayPageIT {
                         .collect(Collectors.joining());
         RouterProcess installation = RouterProcess.in(folder);
         try {
-            run(installation, commands.replace("18085", Integer.toString(Greeter.freePort())));
+            run(installation, commands.replace("18085", Integer.toString(Ports.reserve())));
             Greeter.join(port(installation, "core"), REALM, "anonymous");
             try (Caller caller = Caller.join(port(installation, "edge"), REALM, "anonymous")) {
                 Greeter.await(caller);

@@ -1,6 +1,7 @@
 package io.patchbay.itests.distribution;
 
-import static org.awaitility.Awaitility.await;
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.awaitility.pollinterval.IterativePollInterval.iterative;
 
 import io.patchbay.itests.client.PluginJar;
@@ -238,8 +239,7 @@ public final class RouterProcess extends TestRouter {
     /** Returns an Awaitility factory whose timeout is long enough for a busy machine. */
     public static ConditionFactory eventually() {
         // A router that is starting or shedding load may close the connection of a poll.
-        return await().atMost(Duration.ofSeconds(60))
-                .pollDelay(FIRST_POLL)
+        return await().pollDelay(FIRST_POLL)
                 .pollInterval(iterative(RouterProcess::nextPollInterval, FIRST_POLL))
                 .ignoreExceptionsInstanceOf(IOException.class);
     }

@@ -1,7 +1,8 @@
 package io.patchbay.itests.hotdeploy;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,8 +64,7 @@ class ConnectorCyclesIT {
                 isPublishing = false;
 
                 Set<String> missing = publishing.get();
-                await().atMost(Duration.ofMinutes(1))
-                        .untilAsserted(
+                await().untilAsserted(
                                 () -> {
                                     Files.readAllLines(delivered).forEach(missing::remove);
                                     assertThat(missing).isEmpty();

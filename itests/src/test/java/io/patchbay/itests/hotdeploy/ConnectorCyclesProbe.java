@@ -116,7 +116,6 @@ public final class ConnectorCyclesProbe {
     private static void awaitThat(String description, Callable<Boolean> condition) {
         await(description)
                 .dontCatchUncaughtExceptions()
-                .atMost(Duration.ofSeconds(50))
                 .pollInterval(Duration.ofMillis(20))
                 .until(condition);
     }
@@ -179,8 +178,7 @@ public final class ConnectorCyclesProbe {
     public void assertConnectorClassLoadersCollected(BundleContext context) throws IOException {
         Files.delete(Path.of(context.getProperty("patchbay.base"), "deploy/connector.jar"));
         assertThat(LOADERS).hasSizeGreaterThan(CYCLES / 2);
-        await().atMost(Duration.ofSeconds(50))
-                .pollInterval(Duration.ofMillis(500))
+        await().pollInterval(Duration.ofMillis(500))
                 .untilAsserted(
                         () -> {
                             System.gc();

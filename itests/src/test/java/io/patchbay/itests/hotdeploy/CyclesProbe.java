@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
+import io.patchbay.testsupport.Timeouts;
 
 import org.osgi.framework.BundleContext;
 
@@ -63,7 +64,7 @@ public final class CyclesProbe {
             user.assertSelfCall();
             var redeployment = redeployAsync(plugins, Plugins.CBOR);
             user.expectDisconnect();
-            redeployment.get(10, TimeUnit.SECONDS);
+            redeployment.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -73,13 +74,14 @@ public final class CyclesProbe {
             user.assertSelfCall();
             var redeployment = redeployAsync(plugins, name);
             user.expectDisconnect();
-            redeployment.get(10, TimeUnit.SECONDS);
+            redeployment.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     private static void cycleAuthMethod(Plugins plugins, String listener) throws Exception {
         try (var user = join(plugins, listener, Format.JSON)) {
-            redeployAsync(plugins, Plugins.ANONYMOUS).get(10, TimeUnit.SECONDS);
+            redeployAsync(plugins, Plugins.ANONYMOUS)
+                    .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             user.assertSelfCall();
         }
     }

@@ -9,6 +9,7 @@ import static org.ops4j.pax.exam.CoreOptions.vmOption;
 
 import io.patchbay.deployer.feature.Feature;
 import io.patchbay.deployer.feature.FeatureCatalog;
+import io.patchbay.testsupport.Timeouts;
 
 import org.ops4j.pax.exam.ExamSystem;
 import org.ops4j.pax.exam.Option;
@@ -41,8 +42,6 @@ final class ExamFramework implements AutoCloseable {
 
     /** The highest start level that Pax Exam reaches. */
     private static final int LAST_LEVEL = 5;
-
-    private static final int TIMEOUT_MS = 60_000;
 
     private final Path distribution;
     private final Path base;
@@ -119,7 +118,7 @@ final class ExamFramework implements AutoCloseable {
         Path etc = Files.createDirectories(base.resolve("etc"));
         for (String name : List.of("realms.json", "io.patchbay.transport.websocket.cfg")) {
             if (Files.notExists(etc.resolve(name))) {
-                Files.copy(distribution.resolve("etc").resolve(name), etc.resolve(name));
+                Files.copy(distribution.resolve("sdk/etc").resolve(name), etc.resolve(name));
             }
         }
         Files.createDirectories(base.resolve("deploy"));
@@ -148,7 +147,8 @@ final class ExamFramework implements AutoCloseable {
         }
         for (Path jar : jars("lib")) {
             if (jar.getFileName().toString().matches("(slf4j|logback).*")) {
-                options.add(bootClasspathLibrary(jar.toUri().toString()));
+                // Pax Exam does not decode this URL, so a space must not be escaped.
+                options.add(bootClasspathLibrary("file:" + jar));
             }
         }
         for (String name : List.of("", ".event", ".helpers", ".spi")) {
@@ -158,7 +158,8 @@ final class ExamFramework implements AutoCloseable {
         }
         options.addAll(
                 List.of(
-                        systemTimeout(TIMEOUT_MS),
+                        // A probe that times out should report its own failure.
+                        systemTimeout(3L * Timeouts.WAIT_MILLIS),
                         frameworkProperty("patchbay.base").value(base.toString()),
                         frameworkProperty("patchbay.home").value(distribution.toString()),
                         frameworkProperty("org.osgi.framework.bsnversion").value("multiple"),

@@ -10,6 +10,7 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.HandshakeFailedException;
 import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
+import io.patchbay.testsupport.Timeouts;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.osgi.framework.BundleContext;
@@ -39,7 +40,7 @@ public final class HotDeployProbe {
             user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(Plugins.CBOR));
             user.expectDisconnect();
-            removal.get(10, TimeUnit.SECONDS);
+            removal.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
 
             assertThat(handshakeErrorCode(() -> Client.overRawSocket(port, Format.CBOR)))
                     .isEqualTo(1);
@@ -64,7 +65,7 @@ public final class HotDeployProbe {
             user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(Plugins.CBOR));
             user.expectDisconnect();
-            removal.get(10, TimeUnit.SECONDS);
+            removal.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
 
             assertThatThrownBy(() -> Client.overWebSocket(port, Format.CBOR))
                     .isInstanceOf(HandshakeFailedException.class);
@@ -120,7 +121,7 @@ public final class HotDeployProbe {
             user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(name));
             user.expectDisconnect();
-            removal.get(10, TimeUnit.SECONDS);
+            removal.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
 
             // The HTTP port stays open while it serves any other route.
             assertThatThrownBy(join::call)

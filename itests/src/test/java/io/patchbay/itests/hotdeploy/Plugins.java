@@ -103,8 +103,7 @@ final class Plugins {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(5))
+        await().pollInterval(Duration.ofMillis(5))
                 .until(() -> !find(name).equals(before) && !isDeploying());
     }
 
@@ -136,8 +135,7 @@ final class Plugins {
      */
     void awaitLoadersCollected() {
         try {
-            await().atMost(Duration.ofSeconds(20))
-                    .pollInterval(Duration.ofMillis(200))
+            await().pollInterval(Duration.ofMillis(200))
                     .pollInSameThread()
                     .untilAsserted(() -> assertThat(uncollectedLoaders()).isEmpty());
         } catch (ConditionTimeoutException e) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.testsupport.Timeouts;
 
+import org.awaitility.Awaitility;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 
@@ -16,6 +18,8 @@ import java.util.Optional;
 public final class ReadinessProbe {
 
     public void awaitReady(BundleContext context) {
+        // Probes cannot load Timeouts, and this one runs before all others.
+        Awaitility.setDefaultTimeout(Duration.ofMillis(Timeouts.WAIT_MILLIS));
         await().atMost(Duration.ofMinutes(3))
                 .untilAsserted(
                         () ->

@@ -18,6 +18,7 @@ import io.patchbay.itests.client.WebSocketClientConnection;
 import io.patchbay.itests.distribution.RouterProcess;
 import io.patchbay.itests.distribution.WebhookServer;
 import io.patchbay.json.Json;
+import io.patchbay.testsupport.Ports;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -114,9 +114,7 @@ class SystemBundlesIT {
     @BeforeAll
     static void start() throws Exception {
         webhook = new WebhookServer();
-        try (var socket = new ServerSocket(0)) {
-            clusterPort = socket.getLocalPort();
-        }
+        clusterPort = Ports.reserve();
         configure("admin-password", PASSWORD);
         configure("io.patchbay.security.cfg", "admin.password.file = etc/admin-password");
         configure("realms.json", REALMS.formatted(true));

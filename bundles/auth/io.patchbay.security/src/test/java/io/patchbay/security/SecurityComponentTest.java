@@ -1,10 +1,10 @@
 package io.patchbay.security;
 
 import static io.patchbay.security.SecurityHarness.done;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.TokenKind;
@@ -26,7 +26,6 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +48,7 @@ class SecurityComponentTest {
 
     /** Waits for the administrator, whose password file would otherwise outlive the directory. */
     private static void deactivate(SecurityComponent security) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> security.unmetCondition().isEmpty());
+        await().until(() -> security.unmetCondition().isEmpty());
         security.deactivate();
     }
 

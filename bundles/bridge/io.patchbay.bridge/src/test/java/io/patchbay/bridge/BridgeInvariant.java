@@ -3,8 +3,7 @@ package io.patchbay.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.bridge.support.MappingStats;
-
-import org.awaitility.Awaitility;
+import io.patchbay.testsupport.Timeouts;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
@@ -39,10 +38,9 @@ public final class BridgeInvariant {
      * Waits until the counters add up, because a running mapping updates them one after another.
      */
     public static void assertCountersAddUp(MappingStats stats, LongSupplier queued) {
-        Awaitility.await()
+        Timeouts.await()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofMinutes(1))
                 .untilAsserted(
                         () ->
                                 assertThat(unresolved(stats))

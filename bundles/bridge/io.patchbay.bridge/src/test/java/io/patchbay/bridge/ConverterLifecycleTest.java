@@ -1,7 +1,8 @@
 package io.patchbay.bridge;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -26,6 +27,7 @@ import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.format.DecodeBudget;
 
@@ -222,22 +224,22 @@ class ConverterLifecycleTest {
             var record =
                     new BridgeRecord(
                             "" + number, "t", new byte[0], List.of(), payload, null, 0, Dict.EMPTY);
-            handler.get(1, TimeUnit.MINUTES).accept(record);
+            handler.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS).accept(record);
         }
     }
 
     private Object next(boolean isOutbound) throws InterruptedException {
         if (isOutbound) {
-            return sent.poll(1, TimeUnit.MINUTES);
+            return sent.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
-        FakeRealm.Publication publication = realm.publications.poll(1, TimeUnit.MINUTES);
+        FakeRealm.Publication publication =
+                realm.publications.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         publication.result().complete(1L);
         return publication.payload().args().getFirst();
     }
 
     private static void awaitError(RunningMapping mapping, String text) {
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(mapping.currentOrRecentError()).contains(text));
+        await().untilAsserted(() -> assertThat(mapping.currentOrRecentError()).contains(text));
     }
 
     @ParameterizedTest

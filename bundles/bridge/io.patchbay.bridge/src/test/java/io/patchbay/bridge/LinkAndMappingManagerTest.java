@@ -36,10 +36,10 @@ import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -218,7 +218,7 @@ class LinkAndMappingManagerTest {
         var payloads = new ArrayList<String>();
         String next = "";
         while (payloads.size() < count && next != null) {
-            next = received.poll(1, TimeUnit.MINUTES);
+            next = received.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             payloads.add(String.valueOf(next));
         }
         return payloads;
@@ -393,9 +393,7 @@ class LinkAndMappingManagerTest {
                                 Cluster.class.getClassLoader(),
                                 new Class<?>[] {Cluster.class},
                                 (self, method, arguments) -> results.get(method.getName())));
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> sinkNames.contains("orders-east"));
+        Timeouts.await().until(() -> sinkNames.contains("orders-east"));
         realm.publish(TOPIC, 2).join();
 
         assertThat(awaitRecords(1)).containsExactly("east 2");
@@ -514,7 +512,7 @@ class LinkAndMappingManagerTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(condition::getAsBoolean);
+        Timeouts.await().until(condition::getAsBoolean);
     }
 
     /** Returns a connector, connection, sink or source with a fault in one method. */
@@ -1045,7 +1043,7 @@ class LinkAndMappingManagerTest {
 
         var replay = new FutureTask<>(() -> mapping.replay(List.of()));
         Thread.startVirtualThread(replay);
-        realm.publications.poll(1, TimeUnit.MINUTES).result().complete(1L);
+        realm.publications.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS).result().complete(1L);
 
         assertThat(replay.get()).isOne();
         assertThat(mapping.deadLetters.size()).isZero();

@@ -23,9 +23,9 @@ import io.patchbay.spi.cluster.Cluster;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -268,9 +268,7 @@ class SourceReleaserTest {
         start(mapping);
         apply();
         bridges.releaseUnusedState(Set.of(), incarnation);
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> calls.contains("release in-0 with hunter2"));
+        Timeouts.await().until(() -> calls.contains("release in-0 with hunter2"));
 
         start(mapping);
 
@@ -322,7 +320,7 @@ class SourceReleaserTest {
         apply();
         pollUntil(() -> !realm.publications.isEmpty());
         realm.publications
-                .poll(1, TimeUnit.MINUTES)
+                .poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .result()
                 .completeExceptionally(new IOException());
 
@@ -391,8 +389,7 @@ class SourceReleaserTest {
     }
 
     private void pollUntil(BooleanSupplier condition) {
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
+        Timeouts.await()
                 .until(
                         () -> {
                             bridges.releaseUnusedState(Set.of(), incarnation);

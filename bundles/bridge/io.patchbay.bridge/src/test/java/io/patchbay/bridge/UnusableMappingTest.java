@@ -1,7 +1,8 @@
 package io.patchbay.bridge;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -18,7 +19,6 @@ import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,7 +35,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** Tests that a mapping which exists, but which a node cannot use, is not treated as deleted. */
-@Timeout(120)
 class UnusableMappingTest {
     private static final String MAPPINGS = "bridge.mappings";
     private static final String LINKS = "bridge.links";

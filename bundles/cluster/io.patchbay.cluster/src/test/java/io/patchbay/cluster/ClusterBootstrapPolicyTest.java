@@ -1,7 +1,8 @@
 package io.patchbay.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.cluster.config.SeedList;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
@@ -42,8 +43,7 @@ class ClusterBootstrapPolicyTest {
     }
 
     private static void awaitUnblocked(ClusterNodeFixture node) {
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .untilAsserted(() -> assertThat(blocker(node)).isEmpty());
+        await().untilAsserted(() -> assertThat(blocker(node)).isEmpty());
     }
 
     @Test
@@ -54,7 +54,7 @@ class ClusterBootstrapPolicyTest {
     @Test
     void discoveryTimeoutDoesNotPermitBootstrap() {
         ClusterNodeFixture a = start("a", "seeds", DEAD_SEED, "discovery.timeout", "0");
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> !a.cluster().isDiscovering());
+        await().until(() -> !a.cluster().isDiscovering());
 
         assertThat(blocker(a)).contains(DEAD_SEED, "bootstrap.force");
     }
@@ -137,7 +137,7 @@ class ClusterBootstrapPolicyTest {
         a.claim(new Claim(State.ESTABLISHED, "000000000000-0000000000000000"));
         b.claim(new Claim(State.ESTABLISHED, "000000000001-0000000000000001"));
 
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> b.rejectedCount(Reason.CLUSTER) > 0);
+        await().until(() -> b.rejectedCount(Reason.CLUSTER) > 0);
         // A node stays reachable for a moment after its last path is lost.
         a.awaitReachable();
     }

@@ -1,7 +1,8 @@
 package io.patchbay.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
@@ -14,7 +15,6 @@ import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +30,6 @@ import java.util.concurrent.atomic.DoubleAdder;
 
 /** A running cluster node with its own event loops and an ephemeral port. */
 final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
-    /** Long enough for a busy machine. */
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final Map<String, Object> properties = new HashMap<>();
@@ -165,12 +163,12 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
         for (ClusterNodeFixture other : others) {
             names.add(other.self().name());
         }
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(reachableNames()).isEqualTo(names));
+        await().untilAsserted(() -> assertThat(reachableNames()).isEqualTo(names));
     }
 
     /** Waits for the end of the discovery, which can follow the first link with a delay. */
     void awaitReady() {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.unmetCondition()).isEmpty());
+        await().untilAsserted(() -> assertThat(cluster.unmetCondition()).isEmpty());
     }
 
     Set<String> reachableNames() {

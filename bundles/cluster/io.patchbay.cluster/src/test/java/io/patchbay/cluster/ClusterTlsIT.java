@@ -1,7 +1,8 @@
 package io.patchbay.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
@@ -15,7 +16,6 @@ import io.patchbay.pki.Pem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -23,11 +23,9 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-@Timeout(300)
 class ClusterTlsIT {
     @TempDir static Path trustedBase;
     @TempDir static Path untrustedBase;
@@ -108,8 +106,7 @@ class ClusterTlsIT {
         c.awaitReachable(node);
 
         String metric = "patchbay_listener_certificate_expiry_seconds";
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
+        await().untilAsserted(
                         () -> {
                             assertThat(node.count(metric, "server"))
                                     .isEqualTo(expirySeconds("b.crt"));
@@ -202,7 +199,6 @@ class ClusterTlsIT {
     }
 
     private static void awaitRejected(ClusterNodeFixture node, Reason reason) {
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .untilAsserted(() -> assertThat(node.rejectedCount(reason)).isPositive());
+        await().untilAsserted(() -> assertThat(node.rejectedCount(reason)).isPositive());
     }
 }

@@ -1,10 +1,9 @@
 package io.patchbay.cluster;
 
-import static io.patchbay.cluster.ClusterNodeFixture.TIMEOUT;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.spi.cluster.Gossip;
 
@@ -45,7 +44,6 @@ class GossipTest {
 
     /** Repeats the message, because gossip that precedes the membership update is lost. */
     private static void spreadUntilReceived(Gossip sender, int size, Set<Integer> received) {
-        await().atMost(TIMEOUT)
-                .until(() -> sender.spread("t", new byte[size]) && received.contains(size));
+        await().until(() -> sender.spread("t", new byte[size]) && received.contains(size));
     }
 }

@@ -1,7 +1,8 @@
 package io.patchbay.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
 import io.patchbay.cluster.config.HostPortFormat;
@@ -13,7 +14,6 @@ import io.patchbay.support.memory.NodeMemory;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Tests channels while the connections between their nodes fail. */
-@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 class LinkFaultIT {
     private static final String BUFFER_BYTES = "patchbay_cluster_channel_buffer_bytes";
@@ -114,9 +113,7 @@ class LinkFaultIT {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .pollInterval(Duration.ofMillis(10))
-                .untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(10)).untilAsserted(assertion);
     }
 
     /** Returns a message whose content and size, up to several segments, depend on its number. */

@@ -1,8 +1,9 @@
 package io.patchbay.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.session.WampException;
 import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
@@ -11,7 +12,6 @@ import io.patchbay.spi.cluster.Node;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -24,7 +24,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-@Timeout(300)
 class MembershipIT {
     @TempDir Path directory;
     private final List<ClusterNodeFixture> nodes = new ArrayList<>();
@@ -264,7 +263,7 @@ class MembershipIT {
                         directory.resolve("second"), "twin", "seeds", first.address());
         nodes.add(second);
 
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(second::isShutdownRequested);
+        await().until(second::isShutdownRequested);
 
         assertThat(second.cluster().unmetCondition().orElseThrow()).contains(first.address());
         assertThat(first.isShutdownRequested()).isFalse();
@@ -273,7 +272,7 @@ class MembershipIT {
     @Test
     void isolatesNodeBelowMinimumCount() {
         ClusterNodeFixture a = start("a", "nodes.min", "2", "nodes.min.timeout", "10ms");
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(a.cluster()::isIsolated);
+        await().until(a.cluster()::isIsolated);
         assertThat(a.cluster().unmetCondition().orElseThrow()).contains("too few nodes");
 
         ClusterNodeFixture b = start("b", "seeds", a.address());
@@ -281,7 +280,7 @@ class MembershipIT {
         assertThat(a.cluster().isIsolated()).isFalse();
 
         stop(b);
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(a.cluster()::isIsolated);
+        await().until(a.cluster()::isIsolated);
     }
 
     @Test
@@ -296,8 +295,7 @@ class MembershipIT {
         nodes.remove(c);
         c.crash();
 
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .until(() -> a.cluster().removedNodeNames().contains("c"));
+        await().until(() -> a.cluster().removedNodeNames().contains("c"));
         assertThat(a.cluster().links()).extracting(NodeLink::name).containsExactly("b");
     }
 
@@ -307,16 +305,14 @@ class MembershipIT {
         ClusterNodeFixture b = start("b", "seeds", a.address()).sharingMembersWith(a);
 
         a.members().active().addAll(List.of("a", "b", "gone"));
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .until(() -> a.cluster().links().size() == 2 && b.cluster().links().size() == 2);
+        await().until(() -> a.cluster().links().size() == 2 && b.cluster().links().size() == 2);
         a.awaitReachable(b);
         assertThat(a.cluster().hasMajority()).isTrue();
 
         a.cluster().forget("gone").toCompletableFuture().join();
 
         assertThat(a.cluster().links()).extracting(NodeLink::name).containsExactly("b");
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .until(() -> b.cluster().removedNodeNames().contains("gone"));
+        await().until(() -> b.cluster().removedNodeNames().contains("gone"));
         assertThat(b.cluster().links()).extracting(NodeLink::name).containsExactly("a");
     }
 
@@ -328,12 +324,11 @@ class MembershipIT {
         b.awaitReachable(a);
 
         stop(b);
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .until(() -> a.cluster().links().stream().anyMatch(NodeLink::hasLeft));
+        await().until(() -> a.cluster().links().stream().anyMatch(NodeLink::hasLeft));
         assertThat(a.cluster().hasMajority()).isFalse();
         a.modify("seeds", "");
 
-        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> a.cluster().links().isEmpty());
+        await().until(() -> a.cluster().links().isEmpty());
         assertThat(a.members().removed()).containsExactly("b");
     }
 
@@ -345,16 +340,14 @@ class MembershipIT {
         a.awaitReachable(b);
         b.awaitReachable(a);
         stop(b);
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .until(() -> Files.exists(file) && Files.readString(file).contains(" left "));
+        await().until(() -> Files.exists(file) && Files.readString(file).contains(" left "));
         stop(a);
         Files.writeString(file, Files.readString(file).replaceAll("left \\d+", "left 90"));
 
         ClusterNodeFixture restarted = start("a");
         restarted.awaitReachable(start("c", "seeds", restarted.address()));
 
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .until(() -> Files.readString(file).contains("\nc "));
+        await().until(() -> Files.readString(file).contains("\nc "));
         assertThat(Files.readString(file)).containsPattern("left 9\\d");
     }
 
@@ -431,8 +424,7 @@ class MembershipIT {
 
         ClusterNodeFixture b = start("b", "seeds", a.address());
 
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .until(() -> views.contains(Set.of(a.self(), b.self())));
+        await().until(() -> views.contains(Set.of(a.self(), b.self())));
         registration.close();
     }
 }

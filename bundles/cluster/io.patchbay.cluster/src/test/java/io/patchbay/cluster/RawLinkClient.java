@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.wire.ControlMessage;
+import io.patchbay.testsupport.Timeouts;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -18,7 +19,7 @@ final class RawLinkClient implements AutoCloseable {
 
     private RawLinkClient(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout((int) ClusterNodeFixture.TIMEOUT.toMillis());
+        socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         this.in = new DataInputStream(socket.getInputStream());
         this.out = new DataOutputStream(socket.getOutputStream());
     }

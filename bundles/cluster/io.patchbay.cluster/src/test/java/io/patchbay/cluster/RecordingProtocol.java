@@ -1,7 +1,8 @@
 package io.patchbay.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
@@ -9,6 +10,7 @@ import io.patchbay.spi.cluster.ClusterChannel;
 import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.cluster.ResumableChannelHandler;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Uri;
 
 import java.util.Arrays;
@@ -103,7 +105,7 @@ final class RecordingProtocol implements ClusterProtocol {
         }
 
         void awaitSuspended(boolean expected) {
-            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> isSuspended == expected);
+            await().until(() -> isSuspended == expected);
         }
 
         int discardedCount() {
@@ -168,7 +170,7 @@ final class RecordingProtocol implements ClusterProtocol {
 
     private static <T> T take(BlockingQueue<T> queue) {
         try {
-            T next = queue.poll(ClusterNodeFixture.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            T next = queue.poll(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(next).isNotNull();
             return next;
         } catch (InterruptedException e) {

@@ -1,7 +1,8 @@
 package io.patchbay.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -23,7 +24,6 @@ import io.patchbay.spi.cluster.ProtocolVersions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
@@ -34,7 +34,6 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Tests that invalid peers are rejected without affecting existing links. */
-@Timeout(300)
 @Isolated("captures the log, which another thread may still be initializing")
 class UntrustedPeerIT {
     private static final String SKIPPED = "patchbay_cluster_unknown_skipped_total";
@@ -64,8 +63,7 @@ class UntrustedPeerIT {
     }
 
     private void awaitRejected(Reason reason, int count) {
-        await().atMost(ClusterNodeFixture.TIMEOUT)
-                .untilAsserted(() -> assertThat(a.rejectedCount(reason)).isEqualTo(count));
+        await().untilAsserted(() -> assertThat(a.rejectedCount(reason)).isEqualTo(count));
     }
 
     private boolean isConnected(String name) {
@@ -175,8 +173,7 @@ class UntrustedPeerIT {
             long time = System.currentTimeMillis() + 600_000;
             ahead.send(ControlMessage.of("time", Long.toString(time)));
 
-            await().atMost(ClusterNodeFixture.TIMEOUT)
-                    .until(
+            await().until(
                             () ->
                                     a.cluster().links().stream()
                                             .anyMatch(link -> link.skewMillis() > 500_000));
@@ -200,7 +197,7 @@ class UntrustedPeerIT {
             newer.sendFrame(new byte[] {Byte.MIN_VALUE, 1, 2});
             newer.sendFrame(new byte[] {FrameType.SWIM, 0, 0, 0, 0, Byte.MAX_VALUE});
 
-            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> a.count(SKIPPED, "swim") == 1);
+            await().until(() -> a.count(SKIPPED, "swim") == 1);
             assertThat(a.count(SKIPPED, "link")).isEqualTo(2);
             assertThat(a.count(SKIPPED, "field")).isEqualTo(1);
             assertThat(a.cluster().protocolVersion())
@@ -218,8 +215,7 @@ class UntrustedPeerIT {
                     forwardedProbe("Incompatible", ProtocolVersions.SUPPORTED.newest() + 1));
             between.sendFrame(forwardedProbe("Compatible", ProtocolVersions.SUPPORTED.newest()));
 
-            await().atMost(ClusterNodeFixture.TIMEOUT)
-                    .until(() -> knownNodes().contains("Compatible"));
+            await().until(() -> knownNodes().contains("Compatible"));
             assertThat(knownNodes()).doesNotContain("Incompatible");
         }
     }
@@ -245,14 +241,14 @@ class UntrustedPeerIT {
         try (RawLinkClient frozen = RawLinkClient.connect(a.address())) {
             assertThat(handshake(frozen, request("patchbay", new Node("Frozen", 1))).has("refused"))
                     .isFalse();
-            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> isConnected("Frozen"));
+            await().until(() -> isConnected("Frozen"));
             assertThat(a.reachableNames())
                     .as("only members are reachable")
                     .doesNotContain("Frozen");
 
             frozen.awaitClosed();
 
-            await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> !isConnected("Frozen"));
+            await().until(() -> !isConnected("Frozen"));
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.patchbay.store;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.StoreException;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -92,7 +92,7 @@ class FailingDiskTest {
         assertThat(store.map("m").get("kept")).isEmpty();
 
         repairDisk();
-        await().atMost(Duration.ofSeconds(60)).until(() -> store.failure().isEmpty());
+        await().until(() -> store.failure().isEmpty());
         put("next").toCompletableFuture().join();
         assertThat(NodeHealth.problems())
                 .noneMatch(problem -> problem.message().contains(base.toString()));
@@ -125,7 +125,7 @@ class FailingDiskTest {
         Files.write(damaged.resolve("store.db"), databaseFile);
         Files.move(damaged, directory);
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> store.failure().isEmpty());
+        await().until(() -> store.failure().isEmpty());
         put("next").toCompletableFuture().join();
         store.close();
 

@@ -8,6 +8,7 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.RecordMap;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.StoreException;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -280,7 +281,7 @@ abstract class StoreContract {
     }
 
     private static <T> T await(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static byte[] bytes(String text) {

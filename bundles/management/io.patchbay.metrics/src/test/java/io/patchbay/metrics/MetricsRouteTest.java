@@ -7,9 +7,9 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.spi.management.AdminAccess;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-@Timeout(30)
 class MetricsRouteTest {
     private final MetricsRoute route = new MetricsRoute();
 
@@ -211,7 +210,8 @@ class MetricsRouteTest {
         var second = route.handle(request("GET")).toCompletableFuture();
         release.countDown();
 
-        assertThat(second.get(10, TimeUnit.SECONDS)).isSameAs(first.get(10, TimeUnit.SECONDS));
+        assertThat(second.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                .isSameAs(first.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS));
         assertThat(collections).hasValue(1);
         assertThat(get()).isNotSameAs(first.get());
     }
@@ -225,7 +225,9 @@ class MetricsRouteTest {
     }
 
     private HttpResponse get() throws Exception {
-        return route.handle(request("GET")).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        return route.handle(request("GET"))
+                .toCompletableFuture()
+                .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static String text(HttpResponse response) {

@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-@Timeout(30)
 class EventLoopsTest {
     @Test
     void defaultsToOneLoopPerProcessor() {
@@ -58,7 +57,7 @@ class EventLoopsTest {
         loop.schedule(() -> never.complete(true), Duration.ofMillis(50)).cancel();
         loop.schedule(() -> ran.complete(loop.inLoop()), Duration.ofMillis(100));
 
-        assertThat(ran.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(ran.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         assertThat(never).isNotDone();
         assertThat(loop.inLoop()).isFalse();
         loops.close();

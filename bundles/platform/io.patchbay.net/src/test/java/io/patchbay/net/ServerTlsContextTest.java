@@ -1,8 +1,9 @@
 package io.patchbay.net;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,7 +22,6 @@ import io.patchbay.testsupport.TestCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -65,7 +65,6 @@ import javax.net.ssl.TrustManagerFactorySpi;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Runs each TLS feature of a listener on both providers, with a JDK client. */
-@Timeout(120)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "BoringSSL is included only for Linux")
 class ServerTlsContextTest {
     @TempDir static Path directory;

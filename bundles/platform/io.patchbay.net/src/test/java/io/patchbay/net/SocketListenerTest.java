@@ -1,7 +1,8 @@
 package io.patchbay.net;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.ChannelHandlerContext;
@@ -12,10 +13,10 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;
 import io.patchbay.support.health.ProblemKind;
+import io.patchbay.testsupport.Ports;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +35,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 
-@Timeout(60)
 class SocketListenerTest {
     private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final Queue<Boolean> accepted = new ConcurrentLinkedQueue<>();
@@ -151,10 +151,7 @@ class SocketListenerTest {
     @ParameterizedTest
     @ValueSource(strings = {"auto", "nio"})
     void releasesPortOnStop(String transport) throws IOException {
-        int port;
-        try (var socket = new ServerSocket(0)) {
-            port = socket.getLocalPort();
-        }
+        int port = Ports.reserve();
         var ownLoops = new EventLoops(Map.of("io.transport", transport));
         SocketListener listener = open(ownLoops, 0, 0, port);
         for (int i = 0; i < 500; i++) {

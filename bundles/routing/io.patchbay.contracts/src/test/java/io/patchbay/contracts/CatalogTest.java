@@ -3,10 +3,10 @@ package io.patchbay.contracts;
 import static io.patchbay.contracts.ContractsFixture.A;
 import static io.patchbay.contracts.ContractsFixture.document;
 import static io.patchbay.contracts.ContractsFixture.json;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,6 +1,6 @@
 package io.patchbay.contracts;
 
-import static org.awaitility.Awaitility.await;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

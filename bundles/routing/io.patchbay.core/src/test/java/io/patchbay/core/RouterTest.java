@@ -1,8 +1,9 @@
 package io.patchbay.core;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;

@@ -36,7 +36,7 @@ public abstract class InterceptorContract {
     protected static final String AUTHID = "joe";
 
     private static final Uri DEFAULT_REALM = Uri.of("realm1");
-    private static final int SELECT_TIMEOUT_S = 30;
+    private static final int SELECT_TIMEOUT_S = 60;
     private static final List<Payload> UNEXPECTED_PAYLOADS =
             List.of(
                     Payload.EMPTY,

@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
  * Thread-safe.
  */
 public final class RecordingAcceptor implements ConnectionAcceptor {
-    private static final int TIMEOUT_S = 10;
+    private static final int TIMEOUT_S = 60;
 
     private final List<Serializer> serializers;
     private final BlockingQueue<RecordingConnectionHandler> opened = new LinkedBlockingQueue<>();

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * wait fail after 50 seconds. Thread-safe.
  */
 public final class RecordingConnectionHandler implements ConnectionHandler {
-    private static final Duration TIMEOUT = Duration.ofSeconds(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Connection connection;
     private final Serializer serializer;

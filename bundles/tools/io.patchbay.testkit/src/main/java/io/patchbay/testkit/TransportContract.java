@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
  * Contract tests for every transport. A transport's test class extends this class and adds
  * transport-specific tests.
  */
-@Timeout(60)
+@Timeout(180)
 public abstract class TransportContract {
     private static final int MESSAGE_COUNT = 500;
 

@@ -10,6 +10,7 @@ import io.patchbay.testsupport.RawHttpConnection.Response;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -20,8 +21,8 @@ import java.util.regex.Pattern;
  * requests on one HTTP connection; subclasses receive them on another.
  */
 public abstract class HttpTransportClient implements TransportContract.Client {
+    private static final int CLOSED = -1;
     private static final byte[] EMPTY_BODY = {};
-    private static final int TIMEOUT_S = 5;
     private static final Pattern TRANSPORT = Pattern.compile("\"transport\":\"([^\"]+)\"");
 
     /** The HTTP connection for receive requests. */
@@ -78,7 +79,7 @@ public abstract class HttpTransportClient implements TransportContract.Client {
                 statuses.add(upstream.receive().status());
             }
         } catch (IOException e) {
-            // The client closed the connection.
+            statuses.add(CLOSED);
         }
     }
 
@@ -90,14 +91,20 @@ public abstract class HttpTransportClient implements TransportContract.Client {
     }
 
     /**
-     * Waits for the response to the oldest pending request and returns its status, or -1 after five
-     * seconds.
+     * Waits for the response to the oldest pending request and returns its status, or -1 if the
+     * HTTP connection has ended.
      */
     public int nextStatus() {
         try {
             pendingRequests--;
-            Integer status = statuses.poll(TIMEOUT_S, TimeUnit.SECONDS);
-            return status == null ? -1 : status;
+            Integer status = statuses.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            if (status == null) {
+                throw new AssertionError("no response within " + Timeouts.WAIT);
+            }
+            if (status == CLOSED) {
+                statuses.add(CLOSED); // for the other pending requests
+            }
+            return status;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -109,6 +116,8 @@ public abstract class HttpTransportClient implements TransportContract.Client {
             while (true) {
                 receive();
             }
+        } catch (SocketTimeoutException e) {
+            throw new AssertionError("the connection is still open", e);
         } catch (IOException | UncheckedIOException closed) {
             // Expected.
         }

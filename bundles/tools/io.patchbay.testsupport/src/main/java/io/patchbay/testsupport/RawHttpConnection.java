@@ -20,7 +20,6 @@ import java.util.TreeMap;
  * connection reuse. Supports pipelining.
  */
 public final class RawHttpConnection implements AutoCloseable {
-    private static final int TIMEOUT_MS = 30_000;
 
     private final Socket socket;
     private final DataInputStream in;
@@ -38,7 +37,7 @@ public final class RawHttpConnection implements AutoCloseable {
     public RawHttpConnection(SocketAddress address) throws IOException {
         int port = ((InetSocketAddress) address).getPort();
         this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        this.socket.setSoTimeout(TIMEOUT_MS);
+        this.socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         this.socket.setTcpNoDelay(true);
         this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     }

@@ -9,14 +9,11 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
@@ -26,13 +23,6 @@ import java.util.function.Consumer;
 final class BrokerProcess implements AutoCloseable {
     private static final int START_TIMEOUT_S = 120;
     private static final int POLL_MS = 20;
-
-    /**
-     * The range lies below the ephemeral ports, so no client socket takes a port during a restart.
-     */
-    private static final int PORTS_FROM = 20000;
-
-    private static final int PORTS_TO = 32000;
 
     private final Process process;
 
@@ -148,18 +138,6 @@ final class BrokerProcess implements AutoCloseable {
             throw new UncheckedIOException(e);
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /** Returns a random unused loopback port. */
-    static int freePort() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(PORTS_FROM, PORTS_TO);
-            try (var probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return probe.getLocalPort();
-            } catch (IOException inUse) {
-                // Try another port.
-            }
         }
     }
 

@@ -2,6 +2,8 @@ package io.patchbay.itests.brokers;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.patchbay.testsupport.Ports;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -25,10 +27,10 @@ public final class KafkaBroker implements AutoCloseable {
     public static final int KEYS = 50;
 
     private final Path folder;
-    private final int plainPort = BrokerProcess.freePort();
-    private final int tlsPort = BrokerProcess.freePort();
-    private final int saslPort = BrokerProcess.freePort();
-    private final int oauthPort = BrokerProcess.freePort();
+    private final int plainPort = Ports.reserve();
+    private final int tlsPort = Ports.reserve();
+    private final int saslPort = Ports.reserve();
+    private final int oauthPort = Ports.reserve();
     private final TokenServer tokenServer;
     private BrokerProcess process;
 
@@ -216,7 +218,7 @@ public final class KafkaBroker implements AutoCloseable {
         sasl.oauthbearer.expected.audience=%12$s
         """
                 .formatted(
-                        BrokerProcess.freePort(),
+                        Ports.reserve(),
                         plainPort,
                         tlsPort,
                         saslPort,

@@ -1,5 +1,7 @@
 package io.patchbay.itests.brokers;
 
+import io.patchbay.testsupport.Ports;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +20,9 @@ public final class KafkaCluster implements AutoCloseable {
     private static final int PROXIES = 4;
 
     private final Path folder;
-    private final int controllerPort = BrokerProcess.freePort();
-    private final int port = BrokerProcess.freePort();
-    private final int secondPort = BrokerProcess.freePort();
+    private final int controllerPort = Ports.reserve();
+    private final int port = Ports.reserve();
+    private final int secondPort = Ports.reserve();
     private final List<TcpProxy> proxies = new ArrayList<>();
     private final AtomicInteger usedProxies = new AtomicInteger();
     private final BrokerProcess first;
@@ -32,7 +34,7 @@ public final class KafkaCluster implements AutoCloseable {
         String advertised = listener("PLAIN", port);
         String listeners = advertised + "," + listener("CONTROLLER", controllerPort);
         for (int i = 0; i < PROXIES; i++) {
-            int target = BrokerProcess.freePort();
+            int target = Ports.reserve();
             proxies.add(new TcpProxy(target));
             listeners += "," + listener("PROXY" + i, target);
             advertised += "," + listener("PROXY" + i, proxies.getLast().port());

@@ -1,5 +1,7 @@
 package io.patchbay.itests.brokers;
 
+import io.patchbay.testsupport.Ports;
+
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -82,7 +84,7 @@ public final class KafkaConnect implements AutoCloseable {
                                 "offset.flush.interval.ms",
                                 "1000",
                                 "listeners",
-                                "http://127.0.0.1:" + BrokerProcess.freePort())));
+                                "http://127.0.0.1:" + Ports.reserve())));
         for (int i = 0; i < connectors.size(); i++) {
             command.add(write(folder, folder.getFileName() + "-" + i, connectors.get(i)));
         }

@@ -1,5 +1,7 @@
 package io.patchbay.itests.brokers;
 
+import io.patchbay.testsupport.Ports;
+
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -43,13 +45,18 @@ public final class MqttBroker implements AutoCloseable {
 
     private final Kind kind;
     private final Path folder;
-    private final int plainPort = BrokerProcess.freePort();
-    private final int tlsPort = BrokerProcess.freePort();
+    private final int plainPort = Ports.reserve();
+    private final int tlsPort = Ports.reserve();
     private BrokerProcess process;
 
     private MqttBroker(Kind kind, Path folder) {
         this.kind = kind;
         this.folder = folder;
+    }
+
+    /** Returns Mosquitto if it is installed, because it starts faster, and otherwise Artemis. */
+    public static Kind preferredKind() {
+        return findMosquitto("mosquitto").isPresent() ? Kind.MOSQUITTO : Kind.ARTEMIS;
     }
 
     /** Returns the implementations that can run on this machine. */

@@ -2,6 +2,8 @@ package io.patchbay.itests.brokers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.testsupport.Timeouts;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -34,7 +36,6 @@ public final class MqttWireClient implements AutoCloseable {
     private static final int SUBSCRIBE = 0x82;
     private static final int SUBACK = 0x90;
     private static final int QOS_1_RETAIN_AS_PUBLISHED = 0x09;
-    private static final int TIMEOUT_MS = 60_000;
 
     private final Socket socket;
     private final DataInputStream input;
@@ -84,7 +85,7 @@ public final class MqttWireClient implements AutoCloseable {
     /** Connects with a clean session to a port on the loopback address. */
     public MqttWireClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         socket.setTcpNoDelay(true);
         input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         // Version 5, clean start, no keep-alive, no properties, and an empty client ID.

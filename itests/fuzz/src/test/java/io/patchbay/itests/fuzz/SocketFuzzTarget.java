@@ -1,6 +1,6 @@
 package io.patchbay.itests.fuzz;
 
-import static org.awaitility.Awaitility.await;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
@@ -49,7 +49,8 @@ public abstract class SocketFuzzTarget extends FuzzTarget {
     @AfterAll
     void stop() {
         try {
-            await("release of all memory").until(() -> loops.unauthenticatedBudget().used() == 0);
+            await().alias("release of all memory")
+                    .until(() -> loops.unauthenticatedBudget().used() == 0);
         } finally {
             loops.close();
         }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import org.awaitility.Awaitility;
+import io.patchbay.testsupport.Timeouts;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -35,7 +35,6 @@ import java.util.regex.Pattern;
  * selected tab. Not thread-safe.
  */
 final class Browser implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern LISTENING = Pattern.compile("listening on (ws://\\S+)");
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -55,7 +54,7 @@ final class Browser implements AutoCloseable {
         this.devTools =
                 client.newWebSocketBuilder()
                         .buildAsync(address(lines), new ResponseListener())
-                        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .orTimeout(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS)
                         .join();
         // A virtual thread would block its carrier while it reads from a pipe.
         Thread.ofPlatform().daemon().name("browser").start(() -> lines.lines().forEach(line -> {}));
@@ -197,8 +196,8 @@ final class Browser implements AutoCloseable {
 
     /** Waits until an expression is truthy, across page navigations. */
     void await(String condition) {
-        Awaitility.await(condition)
-                .atMost(TIMEOUT)
+        Timeouts.await()
+                .alias(condition)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(25))
                 .ignoreException(IllegalStateException.class)
@@ -216,7 +215,7 @@ final class Browser implements AutoCloseable {
         }
         devTools.sendText(message.toString(), true);
         try {
-            JsonNode response = future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            JsonNode response = future.get(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS);
             if (response.has("error")) {
                 throw new IllegalStateException(method + ": " + response.path("error"));
             }

@@ -1,10 +1,10 @@
 package io.patchbay.itests.interop;
 
 import io.patchbay.itests.brokers.TcpProxy;
+import io.patchbay.testsupport.Timeouts;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,7 +17,6 @@ import java.util.concurrent.TimeoutException;
 
 /** A session of a third-party client library. Operations block until they complete or time out. */
 final class Client implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Agent agent;
     private final ClientVariant variant;
@@ -306,9 +305,10 @@ final class Client implements AutoCloseable {
     private Map<String, Object> take(BlockingQueue<Map<String, Object>> queue, String description) {
         try {
             Map<String, Object> notification =
-                    queue.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    queue.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             if (notification == null) {
-                throw new AssertionError(variant + " got no " + description + " within " + TIMEOUT);
+                throw new AssertionError(
+                        variant + " got no " + description + " within " + Timeouts.WAIT);
             }
             return notification;
         } catch (InterruptedException e) {
@@ -318,11 +318,11 @@ final class Client implements AutoCloseable {
 
     private static <T extends @Nullable Object> T await(CompletableFuture<T> response) {
         try {
-            return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         } catch (TimeoutException e) {
-            throw new AssertionError("No response from the agent within " + TIMEOUT, e);
+            throw new AssertionError("No response from the agent within " + Timeouts.WAIT, e);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

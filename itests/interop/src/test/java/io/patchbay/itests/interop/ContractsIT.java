@@ -1,8 +1,9 @@
 package io.patchbay.itests.interop;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import org.assertj.core.api.AbstractStringAssert;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,7 +17,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -132,8 +132,7 @@ class ContractsIT {
             assertThat(response.statusCode()).isEqualTo(400);
             assertThat(response.body()).contains("/kwargs/title is missing");
             assertThat(http.send(list, text).body()).contains("\"kwargs must be an object\"");
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(
+            await().untilAsserted(
                             () ->
                                     assertThat(http.send(document, text).body())
                                             .contains("Adds an item", "minLength", "$defs/Item"));

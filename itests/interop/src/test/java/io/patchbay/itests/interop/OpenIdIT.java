@@ -1,11 +1,13 @@
 package io.patchbay.itests.interop;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.testsupport.TestCertificate;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +26,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,6 @@ import java.util.stream.Collectors;
  */
 class OpenIdIT {
     private static final Pattern ACTION = Pattern.compile("action=\"([^\"]+)\"");
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String REALMS =
             """
             [{ "uri": "com.shop", "authmethods": ["cookie"], "groups": [{ "name": "staff" }],
@@ -122,8 +122,7 @@ class OpenIdIT {
                 etc.resolve("io.patchbay.identity.endpoints-shop.cfg"),
                 "realm = com.shop\ntype = oidc\nbase.path = /shop\n");
         try (HttpClient client = HttpClient.newHttpClient()) {
-            await().atMost(TIMEOUT)
-                    .until(() -> get(client, site + "/shop/oidc/login").statusCode() == 303);
+            await().until(() -> get(client, site + "/shop/oidc/login").statusCode() == 303);
         }
     }
 
@@ -149,7 +148,7 @@ class OpenIdIT {
 
         Process client = command.start();
         try {
-            assertThat(client.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(client.waitFor(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(client.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             client.destroyForcibly();
@@ -222,11 +221,11 @@ class OpenIdIT {
                         .subprotocols("wamp.2.json")
                         .header("cookie", header)
                         .buildAsync(URI.create(router.url(Transport.WEBSOCKET)), listener)
-                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                        .get(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS);
         socket.sendText(
                 "[1,\"com.shop\",{\"roles\":{\"caller\":{}},\"authmethods\":[\"cookie\"]}]", true);
         try {
-            return reply.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return reply.get(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS);
         } finally {
             socket.abort();
         }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.awaitility.Awaitility;
+import io.patchbay.testsupport.Timeouts;
+
 import org.awaitility.core.ConditionFactory;
 
 import java.io.IOException;
@@ -173,7 +174,7 @@ final class PageShell implements AutoCloseable {
 
     /** Returns an Awaitility factory whose timeout is long enough for a busy machine. */
     static ConditionFactory eventually() {
-        return Awaitility.await()
+        return Timeouts.await()
                 .atMost(Duration.ofMinutes(4))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(25))

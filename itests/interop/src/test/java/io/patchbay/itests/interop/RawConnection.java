@@ -2,6 +2,8 @@ package io.patchbay.itests.interop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.testsupport.Timeouts;
+
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -11,7 +13,6 @@ import java.util.HexFormat;
 
 /** A TCP connection on which a test reads and writes raw bytes. */
 final class RawConnection implements AutoCloseable {
-    private static final int TIMEOUT_MS = 60_000;
 
     private final Socket socket;
     private final DataInputStream in;
@@ -19,7 +20,7 @@ final class RawConnection implements AutoCloseable {
     RawConnection(int port) throws IOException {
         socket = new Socket("127.0.0.1", port);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         in = new DataInputStream(socket.getInputStream());
     }
 

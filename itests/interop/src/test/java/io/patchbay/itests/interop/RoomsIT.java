@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -415,7 +414,7 @@ class RoomsIT {
     }
 
     private static void await(Tab tab, Runnable assertion) {
-        eventually().alias(tab.user()).atMost(Duration.ofMinutes(1)).untilAsserted(assertion::run);
+        eventually().alias(tab.user()).untilAsserted(assertion::run);
     }
 
     private List<String> lines(Tab tab, String list) {

@@ -30,6 +30,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testkit.TestPrincipal;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -46,7 +47,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -389,7 +389,7 @@ class JwtAuthTest {
 
         for (int i = 0; i < 5; i++) {
             assertThat(authenticate(rotated, "realm1", Dict.EMPTY))
-                    .failsWithin(Duration.ofMinutes(1))
+                    .failsWithin(Timeouts.WAIT)
                     .withThrowableThat()
                     .withRootCauseInstanceOf(WampException.class);
             assertAccepted(outcome(signed(claims())));
@@ -477,7 +477,7 @@ class JwtAuthTest {
                 authenticate(signed(claims()), "realm1", Dict.of("authid", "joe"));
 
         assertThat(result)
-                .failsWithin(Duration.ofMinutes(1))
+                .failsWithin(Timeouts.WAIT)
                 .withThrowableThat()
                 .havingRootCause()
                 .isInstanceOfSatisfying(

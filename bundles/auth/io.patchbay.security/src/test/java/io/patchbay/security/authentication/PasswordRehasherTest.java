@@ -1,7 +1,8 @@
 package io.patchbay.security.authentication;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.Principal;
 import io.patchbay.security.RealmFixture;

@@ -1,8 +1,9 @@
 package io.patchbay.security.operation;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.session.WampException;
 import io.patchbay.security.LoginFixture;

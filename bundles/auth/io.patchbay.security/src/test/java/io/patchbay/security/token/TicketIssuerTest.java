@@ -14,6 +14,7 @@ import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.realm.RealmDirectory;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -107,7 +107,7 @@ class TicketIssuerTest {
         released.complete(true);
 
         for (var revocation : revocations) {
-            assertThat(revocation).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(revocation).succeedsWithin(Timeouts.WAIT);
         }
     }
 

@@ -1,8 +1,9 @@
 package io.patchbay.bridge.kafka;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,6 +21,7 @@ import io.patchbay.itests.brokers.TokenServer;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.support.memory.MemoryPolicy;
 import io.patchbay.testkit.RecordingRecordHandler;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -126,8 +128,7 @@ class KafkaConnectorIT {
                     .isInstanceOfSatisfying(
                             SendResult.Failure.class,
                             retry -> assertThat(retry.cause()).contains("Authentication failed"));
-            await().atMost(Duration.ofSeconds(60))
-                    .until(
+            await().until(
                             () ->
                                     connection
                                             .currentError()
@@ -296,8 +297,10 @@ class KafkaConnectorIT {
 
             sink.flush();
 
-            assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo(SendResult.ACCEPTED);
-            assertThat(second.get(1, TimeUnit.MINUTES)).isEqualTo(SendResult.ACCEPTED);
+            assertThat(first.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isEqualTo(SendResult.ACCEPTED);
+            assertThat(second.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isEqualTo(SendResult.ACCEPTED);
             assertThat(handler.awaitRecords(2).payloads()).containsExactly("one", "two");
         }
     }
@@ -320,7 +323,9 @@ class KafkaConnectorIT {
                 sink.flush();
                 for (int i = results.size() - 1; i >= 0; i--) {
                     SendResult result =
-                            results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
+                            results.get(i)
+                                    .toCompletableFuture()
+                                    .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
                     if (!isTransient(result)) {
                         pending.remove(i);
                         rejected += result instanceof SendResult.Failure ? 1 : 0;
@@ -373,8 +378,7 @@ class KafkaConnectorIT {
             send(sink, KafkaFixture.record(topic, "k", "good"));
 
             assertThat(delegate.awaitRecords(1).payloads()).containsExactly("good");
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> KafkaFixture.committedOffset("patchbay-in-" + topic, topic) == 2);
+            await().until(() -> KafkaFixture.committedOffset("patchbay-in-" + topic, topic) == 2);
             assertThat(delegate.deadLetterCauses).singleElement().asString().contains("a fault");
         }
     }
@@ -395,7 +399,7 @@ class KafkaConnectorIT {
                 first.awaitRecords(3);
                 first.acks.get(0).complete(null);
                 first.acks.get(2).complete(null);
-                await().atMost(Duration.ofMinutes(1)).until(() -> source.lag() == 2);
+                await().until(() -> source.lag() == 2);
                 first.acks.get(1).completeExceptionally(new IllegalStateException("stops"));
             }
             try (Source ignored =
@@ -448,7 +452,7 @@ class KafkaConnectorIT {
 
             KafkaFixture.BROKER.kill();
             try {
-                await().atMost(Duration.ofMinutes(1)).until(handler.acks.getFirst()::isCancelled);
+                await().until(handler.acks.getFirst()::isCancelled);
             } finally {
                 KafkaFixture.BROKER.restart();
             }
@@ -472,7 +476,7 @@ class KafkaConnectorIT {
             try (Source source =
                     connection.source("in-" + topic, 0, options("topics", topic), handler)) {
                 handler.awaitRecords(2);
-                await().atMost(Duration.ofMinutes(1)).until(() -> source.lag() == 0);
+                await().until(() -> source.lag() == 0);
             }
         }
 
@@ -493,8 +497,7 @@ class KafkaConnectorIT {
             KafkaFixture.BROKER.corruptRecord(damaged, "corrupt");
 
             try (Source source = connection.source("in-" + damaged, 0, from, handler)) {
-                await().atMost(Duration.ofMinutes(1))
-                        .during(Duration.ofSeconds(3))
+                await().during(Duration.ofSeconds(3))
                         .until(
                                 () ->
                                         source.partialError().orElse("").contains(damaged + "-0")
@@ -625,14 +628,16 @@ class KafkaConnectorIT {
             }
 
             for (int i = 0; i < results.size(); i++) {
-                SendResult result = results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
+                SendResult result =
+                        results.get(i)
+                                .toCompletableFuture()
+                                .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
                 // the first attempt may have succeeded, so duplicates are possible
                 if (!result.equals(SendResult.ACCEPTED)) {
                     send(sink, KafkaFixture.record(topic, "k", sent.get(i)));
                 }
             }
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> new HashSet<>(handler.payloads()).size() > sent.size());
+            await().until(() -> new HashSet<>(handler.payloads()).size() > sent.size());
         }
 
         assertThat(handler.payloads().stream().distinct().filter(text -> !text.equals("before")))
@@ -672,8 +677,7 @@ class KafkaConnectorIT {
                     .get();
             handler.acks.getFirst().complete(null);
 
-            await().atMost(Duration.ofMinutes(1))
-                    .until(
+            await().until(
                             () ->
                                     !admin.describeConsumerGroups(List.of(group))
                                             .all()
@@ -683,11 +687,11 @@ class KafkaConnectorIT {
                                             .isEmpty());
             send(sink, KafkaFixture.record(topic, "k", large));
             if (isPaused) {
-                await().atMost(Duration.ofMinutes(1)).until(() -> source.lag() == 2);
+                await().until(() -> source.lag() == 2);
                 source.resume();
             }
             handler.awaitPayload(large);
-            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+            await().until(() -> source.currentError().isEmpty());
             handler.acks.forEach(ack -> ack.complete(null));
         }
     }
@@ -724,7 +728,7 @@ class KafkaConnectorIT {
                 };
         List<String> values = IntStream.range(0, 10).mapToObj(i -> i + "x".repeat(20_000)).toList();
         long share = MemoryPolicy.KAFKA_FETCHES.bytes();
-        var patiently = await().atMost(Duration.ofMinutes(1));
+        var patiently = await();
 
         try (BrokerConnection connection = KafkaFixture.connect();
                 Sink sink = connection.sink("out", options())) {
@@ -784,7 +788,7 @@ class KafkaConnectorIT {
                         connection.source("in-" + topic, 0, options("topics", topic), failing)) {
             send(sink, KafkaFixture.record(topic, "k", "x"));
 
-            await().atMost(Duration.ofMinutes(1)).until(source::hasFailed);
+            await().until(source::hasFailed);
             assertThat(source.currentError()).get().asString().contains("gone");
         }
         assertThat(KafkaFixture.committedOffset("patchbay-in-" + topic, topic)).isNotPositive();
@@ -822,8 +826,7 @@ class KafkaConnectorIT {
                 assertThat(handler.awaitRecords(2).payloads()).containsExactly("2", "3");
 
                 source.pause();
-                await().atMost(Duration.ofMinutes(1))
-                        .until(
+                await().until(
                                 () -> {
                                     sendNumbersAtSeconds(sink, topic, 1);
                                     return source.lag() >= 3;
@@ -907,14 +910,13 @@ class KafkaConnectorIT {
 
     /** Sends a record and retries it, as the bridge does, until it is accepted or rejected. */
     private static SendResult send(Sink sink, BridgeRecord record) {
-        return await().atMost(Duration.ofMinutes(1))
-                .until(() -> sendOnce(sink, record), result -> !isTransient(result));
+        return await().until(() -> sendOnce(sink, record), result -> !isTransient(result));
     }
 
     private static SendResult sendOnce(Sink sink, BridgeRecord record) throws Exception {
         CompletableFuture<SendResult> result = sink.send(record).toCompletableFuture();
         sink.flush();
-        return result.get(1, TimeUnit.MINUTES);
+        return result.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static String rejectionCause(SendResult result) {

@@ -1,7 +1,8 @@
 package io.patchbay.bridge.kafka;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -51,7 +52,6 @@ import java.util.stream.IntStream;
 
 /** Runs the connector contract, and tests the partial failures that only Kafka has. */
 class KafkaContractIT extends BidirectionalConnectorContract {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static KafkaCluster cluster;
     private static TcpProxy proxy;
@@ -125,7 +125,7 @@ class KafkaContractIT extends BidirectionalConnectorContract {
             case TOPIC_REFUSED -> Optional.of(permitOnly(topic, AclOperation.DESCRIBE));
             case TOPIC_ABSENT -> {
                 admin.deleteTopics(List.of(topic)).all().get();
-                await().atMost(TIMEOUT).until(() -> !exists(topic));
+                await().until(() -> !exists(topic));
                 yield Optional.of(() -> create(topic));
             }
             case BROKER_ABSENT -> {
@@ -348,8 +348,7 @@ class KafkaContractIT extends BidirectionalConnectorContract {
                                                     List.of(KafkaCluster.SECOND_BROKER)))))
                     .all()
                     .get();
-            await().atMost(TIMEOUT)
-                    .until(() -> send(sink, numbers(1, 0, 1)).contains(SendResult.ACCEPTED));
+            await().until(() -> send(sink, numbers(1, 0, 1)).contains(SendResult.ACCEPTED));
         } finally {
             cluster.stopSecondBroker();
         }
@@ -417,8 +416,7 @@ class KafkaContractIT extends BidirectionalConnectorContract {
     }
 
     private static void awaitPartialError(Source source, String text) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(source.partialError()).contains(text));
+        await().untilAsserted(() -> assertThat(source.partialError()).contains(text));
     }
 
     private static String create(String topic) throws Exception {
@@ -426,7 +424,7 @@ class KafkaContractIT extends BidirectionalConnectorContract {
                         List.of(new NewTopic(topic, Map.of(0, List.of(KafkaCluster.FIRST_BROKER)))))
                 .all()
                 .get();
-        await().atMost(TIMEOUT).until(() -> exists(topic));
+        await().until(() -> exists(topic));
         return topic;
     }
 
@@ -440,12 +438,10 @@ class KafkaContractIT extends BidirectionalConnectorContract {
                         new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
                         new AccessControlEntry("User:*", "*", operation, AclPermissionType.ALLOW));
         admin.createAcls(List.of(acl)).all().get();
-        await().atMost(TIMEOUT)
-                .until(() -> !admin.describeAcls(acl.toFilter()).values().get().isEmpty());
+        await().until(() -> !admin.describeAcls(acl.toFilter()).values().get().isEmpty());
         return () -> {
             admin.deleteAcls(List.of(acl.toFilter())).all().get();
-            await().atMost(TIMEOUT)
-                    .until(() -> admin.describeAcls(acl.toFilter()).values().get().isEmpty());
+            await().until(() -> admin.describeAcls(acl.toFilter()).values().get().isEmpty());
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.kafka;
 
-import static org.awaitility.Awaitility.await;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class KafkaHealthCheckTest {
                         1,
                         Duration.ofSeconds(10),
                         KafkaErrorClassifier::describe)) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> check.admin() != ended);
+            await().until(() -> check.admin() != ended);
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.patchbay.bridge.kafka;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.Source;
@@ -177,8 +178,7 @@ class KafkaOffsetsIT {
     }
 
     private void awaitCommitted(long offset) {
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(500))
+        await().pollInterval(Duration.ofMillis(500))
                 .until(() -> KafkaFixture.committedOffset(group, topic) == offset);
     }
 

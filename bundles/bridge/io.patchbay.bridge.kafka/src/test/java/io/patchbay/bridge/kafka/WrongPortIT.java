@@ -1,8 +1,9 @@
 package io.patchbay.bridge.kafka;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 
@@ -22,7 +23,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -128,8 +128,7 @@ class WrongPortIT {
     }
 
     private static void awaitError(Supplier<Optional<String>> error, String hint) {
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(error.get()).get().asString().contains(hint));
+        await().untilAsserted(() -> assertThat(error.get()).get().asString().contains(hint));
     }
 
     private void answerWith(String hex) {

@@ -1,7 +1,8 @@
 package io.patchbay.bridge.mqtt;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
@@ -11,6 +12,7 @@ import io.patchbay.api.bridge.Source;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.testkit.RecordingRecordHandler;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +25,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -59,13 +60,12 @@ class MisbehavingBrokerTest {
                         connection.source("in", 0, options, new RecordingRecordHandler(true))) {
             ignoresSubscribe = true;
             subscriber.close();
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(source.currentError()).contains("not subscribed yet"));
 
             ignoresSubscribe = false;
             subscriber.close();
-            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+            await().until(() -> source.currentError().isEmpty());
         }
     }
 
@@ -81,7 +81,7 @@ class MisbehavingBrokerTest {
                 Source ignored =
                         connection.source(
                                 "in", 0, ConfigReader.of(Map.of("topics", "#")), handler)) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> acknowledgements.size() == 4);
+            await().until(() -> acknowledgements.size() == 4);
         }
 
         assertThat(acknowledgements).containsExactly("40:1", "40:2", "40:3", "50:4");
@@ -104,7 +104,7 @@ class MisbehavingBrokerTest {
 
             subscribeReason = "01";
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+            await().until(() -> source.currentError().isEmpty());
         }
     }
 
@@ -158,8 +158,7 @@ class MisbehavingBrokerTest {
 
             try (BrokerConnection connection =
                     new MqttConnector(OutboundService.standalone()).open("test", settings)) {
-                await().atMost(Duration.ofMinutes(1))
-                        .untilAsserted(
+                await().untilAsserted(
                                 () ->
                                         assertThat(connection.currentError())
                                                 .get()
@@ -190,7 +189,7 @@ class MisbehavingBrokerTest {
                         new BridgeRecord(
                                 "id", "a", null, List.of(), new byte[1], null, 0, Dict.EMPTY));
         sink.flush();
-        return result.toCompletableFuture().get(1, TimeUnit.MINUTES);
+        return result.toCompletableFuture().get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private BrokerConnection connect() throws Exception {

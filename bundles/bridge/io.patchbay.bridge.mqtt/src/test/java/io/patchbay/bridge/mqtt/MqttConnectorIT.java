@@ -1,8 +1,9 @@
 package io.patchbay.bridge.mqtt;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -24,6 +25,7 @@ import io.patchbay.itests.brokers.TcpProxy;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.testsupport.TestCertificate;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.AfterAll;
@@ -138,8 +140,7 @@ class MqttConnectorIT {
             }
             send(sink, record(topic, "meanwhile"));
             try (Source ignored = connection.source("in-" + topic, 0, sourceOptions, second)) {
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> second.payloads().contains("meanwhile"));
+                await().until(() -> second.payloads().contains("meanwhile"));
             }
         }
 
@@ -165,14 +166,12 @@ class MqttConnectorIT {
             sendAll(sink, pending.subList(0, 10));
             proxy.block();
             assertThat(sendAll(sink, pending.subList(10, 50))).isNotEmpty();
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> connection.currentError().isPresent());
+            await().until(() -> connection.currentError().isPresent());
             proxy.unblock();
 
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> sendAll(sink, pending.subList(10, 50)).isEmpty());
+            await().until(() -> sendAll(sink, pending.subList(10, 50)).isEmpty());
             handler.awaitPayload("event 49"); // a count would include redeliveries
-            await().atMost(Duration.ofMinutes(1)).until(() -> connection.currentError().isEmpty());
+            await().until(() -> connection.currentError().isEmpty());
         }
 
         assertThat(handler.payloads().stream().distinct())
@@ -197,10 +196,10 @@ class MqttConnectorIT {
                 Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
             assertThat(sink.checkHealth()).isEmpty();
             proxy.block();
-            await().atMost(Duration.ofMinutes(1)).until(() -> sink.checkHealth().isPresent());
+            await().until(() -> sink.checkHealth().isPresent());
             proxy.unblock();
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> sink.checkHealth().isEmpty());
+            await().until(() -> sink.checkHealth().isEmpty());
             assertThat(sendAll(sink, List.of(record(uniqueTopic(), "first")))).isEmpty();
         }
     }
@@ -221,7 +220,7 @@ class MqttConnectorIT {
             proxy.unblock();
 
             assertThat(sendAll(sink, pending.subList(1, 3))).hasSize(2);
-            await().atMost(Duration.ofMinutes(1)).until(() -> sendAll(sink, pending).isEmpty());
+            await().until(() -> sendAll(sink, pending).isEmpty());
         }
     }
 
@@ -265,7 +264,7 @@ class MqttConnectorIT {
             }
 
             try (Source source = connection.drain(mapping, 1, shared, drained).orElseThrow()) {
-                await().atMost(Duration.ofMinutes(1)).until(source::isDrained);
+                await().until(source::isDrained);
             }
             connection.release(mapping, 1, shared);
 
@@ -291,7 +290,6 @@ class MqttConnectorIT {
             try (Source drain = connection.drain("old", 0, options, handler).orElseThrow()) {
                 for (Source displaced : List.of(successor, drain, successor, drain)) {
                     await().pollInterval(Duration.ofMillis(10))
-                            .atMost(Duration.ofMinutes(1))
                             .until(() -> displaced.currentError().isPresent());
                 }
             }
@@ -357,7 +355,6 @@ class MqttConnectorIT {
             try (Source source = connection.drain(mapping, 0, options, handler).orElseThrow()) {
                 // Artemis deletes the messages that it has not sent when the subscription ends.
                 await().pollDelay(Duration.ofSeconds(3))
-                        .atMost(Duration.ofMinutes(1))
                         .until(
                                 () -> {
                                     handler.acks.forEach(ack -> ack.complete(null));
@@ -384,8 +381,7 @@ class MqttConnectorIT {
             for (int i = 0; i < 20; i++) {
                 send(sink, record(topic, "event " + i));
             }
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> firstHandler.records.size() + secondHandler.records.size() >= 20);
+            await().until(() -> firstHandler.records.size() + secondHandler.records.size() >= 20);
         }
 
         assertThat(firstHandler.records.size() + secondHandler.records.size()).isEqualTo(20);
@@ -647,8 +643,7 @@ class MqttConnectorIT {
                         sink,
                         new BridgeRecord(
                                 "clear", topic, null, List.of(), null, null, 0, Dict.EMPTY));
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> handler.records.getLast().payload() == null);
+                await().until(() -> handler.records.getLast().payload() == null);
             }
         }
 
@@ -677,12 +672,11 @@ class MqttConnectorIT {
                 Source source =
                         connection.source("in-" + topic, 0, options("topics", topic), failing)) {
             send(sink, record(topic, "survives"));
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> source.currentError().orElse("").contains("injected"));
+            await().until(() -> source.currentError().orElse("").contains("injected"));
             isFailing.set(false);
 
             handler.awaitPayload("survives");
-            await().atMost(Duration.ofMinutes(1)).until(() -> source.currentError().isEmpty());
+            await().until(() -> source.currentError().isEmpty());
         }
     }
 
@@ -699,9 +693,7 @@ class MqttConnectorIT {
             device.publish(Message.of(topic, "held"));
 
             // Longer than two keep-alive periods, after which Paho would give up on PINGRESP.
-            await().during(Duration.ofMillis(4500))
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> handler.records.isEmpty());
+            await().during(Duration.ofMillis(4500)).until(() -> handler.records.isEmpty());
             source.resume();
 
             handler.awaitPayload("held"); // QoS 0, which a reconnect would lose
@@ -793,8 +785,7 @@ class MqttConnectorIT {
                                 0,
                                 options("topics", "a", "client_id", "gateway-rx"),
                                 new RecordingRecordHandler(true))) {
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(
+            await().untilAsserted(
                             () ->
                                     assertThat(broker.log())
                                             .content()
@@ -891,7 +882,10 @@ class MqttConnectorIT {
         sink.flush();
         var failed = new ArrayList<BridgeRecord>();
         for (int i = 0; i < records.size(); i++) {
-            SendResult result = results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
+            SendResult result =
+                    results.get(i)
+                            .toCompletableFuture()
+                            .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             if (!result.equals(SendResult.ACCEPTED)) {
                 (isTransient(result) ? failed : rejected).add(records.get(i));
             }
@@ -901,12 +895,12 @@ class MqttConnectorIT {
 
     /** Sends a record and retries it, as the bridge does, until it is accepted or rejected. */
     private static SendResult send(Sink sink, BridgeRecord record) {
-        return await().atMost(Duration.ofMinutes(1))
-                .until(
+        return await().until(
                         () -> {
                             var future = sink.send(record);
                             sink.flush();
-                            return future.toCompletableFuture().get(1, TimeUnit.MINUTES);
+                            return future.toCompletableFuture()
+                                    .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
                         },
                         result -> !isTransient(result));
     }

@@ -9,6 +9,7 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.testsupport.TestPeer;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;
@@ -101,7 +102,7 @@ class MqttSettingsTest {
                             "joe",
                             "oauth",
                             Map.of("token_url", issuer.url(), "client_id", "a"));
-            broker.setSoTimeout(60_000);
+            broker.setSoTimeout(Timeouts.WAIT_MILLIS);
 
             try (BrokerConnection ignored = connector.open("link", ConfigReader.of(settings));
                     Socket client = broker.accept()) {

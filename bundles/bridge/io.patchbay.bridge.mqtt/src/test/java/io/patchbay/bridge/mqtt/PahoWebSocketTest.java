@@ -1,8 +1,9 @@
 package io.patchbay.bridge.mqtt;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -17,7 +18,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -97,7 +97,7 @@ class PahoWebSocketTest {
                 "ws://a",
                 () -> {
                     Thread.startVirtualThread(handshake);
-                    await().atMost(Duration.ofMinutes(1)).until(handshake::isDone);
+                    await().until(handshake::isDone);
                     return response.get();
                 });
 
@@ -112,7 +112,7 @@ class PahoWebSocketTest {
 
         assertThat(input.readNBytes(3)).asString(ISO_8859_1).isEqualTo("axx");
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> sent.size() > 0);
+        await().until(() -> sent.size() > 0);
         var pong = new WebSocketFrame(sent.toByteArray());
         assertThat(pong.getOpcode()).isEqualTo((byte) 0xA);
         assertThat(pong.getPayload()).containsExactly(7);

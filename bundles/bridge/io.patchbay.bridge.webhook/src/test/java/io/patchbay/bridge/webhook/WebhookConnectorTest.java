@@ -15,13 +15,13 @@ import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -311,7 +311,6 @@ class WebhookConnectorTest {
 
     /** Simulates a server that loses power in the middle of a response. */
     @Test
-    @Timeout(30)
     void timesOutWhenServerStallsAfterHeaders() throws Exception {
         server.removeContext("/");
         server.createContext(
@@ -334,7 +333,6 @@ class WebhookConnectorTest {
     }
 
     @Test
-    @Timeout(20)
     void abortsRequestsOfClosedSink() throws Exception {
         try (var listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             String url = "http://127.0.0.1:" + listener.getLocalPort();
@@ -344,7 +342,7 @@ class WebhookConnectorTest {
                 Sink sink = connection.sink("test", ConfigReader.of(Map.of()));
                 var result = sink.send(record("orders")).toCompletableFuture();
                 try (Socket client = listener.accept()) {
-                    client.setSoTimeout(20_000);
+                    client.setSoTimeout(Timeouts.WAIT_MILLIS);
                     assertThat(client.getInputStream().read()).isEqualTo('P');
 
                     sink.close();

@@ -1,9 +1,9 @@
 package io.patchbay.bridge.inbound;
 
 import static io.patchbay.bridge.BridgeInvariant.assertCountersAddUp;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -27,6 +27,7 @@ import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.support.concurrent.Backoff;
 import io.patchbay.support.disk.DataOwner;
 import io.patchbay.support.memory.NodeMemory;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -61,7 +62,6 @@ class InboundPublisherTest {
             Map.of("type", "wamp_publish", "realm", FakeRealm.NAME);
     static final Map<String, Object> CALL =
             Map.of("type", "wamp_call", "realm", FakeRealm.NAME, "procedure", "com.example");
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir Path directory;
 
@@ -153,7 +153,7 @@ class InboundPublisherTest {
     }
 
     private FakeRealm.Publication next() throws InterruptedException {
-        return realm.publications.poll(1, TimeUnit.MINUTES);
+        return realm.publications.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -167,7 +167,6 @@ class InboundPublisherTest {
         }
         // The publisher's callback must run before the next request is routed.
         await().pollInterval(Duration.ofMillis(1))
-                .atMost(TIMEOUT)
                 .until(() -> request.result().getNumberOfDependents() > 0);
         if (failure == null) {
             request.result().complete(1L);
@@ -178,7 +177,7 @@ class InboundPublisherTest {
     }
 
     private void awaitRequests(int count) {
-        await().atMost(TIMEOUT).until(() -> realm.publications.size() == count);
+        await().until(() -> realm.publications.size() == count);
     }
 
     @Test
@@ -195,7 +194,7 @@ class InboundPublisherTest {
 
         assertThat(route(null)).isEqualTo(2L);
         assertThat(route(null)).isEqualTo(3L);
-        assertThat(results).allSatisfy(result -> assertThat(result).succeedsWithin(TIMEOUT));
+        assertThat(results).allSatisfy(result -> assertThat(result).succeedsWithin(Timeouts.WAIT));
         assertThat(stats.retried.sum()).isEqualTo(1);
     }
 
@@ -217,7 +216,7 @@ class InboundPublisherTest {
                         Dict.EMPTY);
 
         assertThat(publisher.replay(record))
-                .failsWithin(TIMEOUT)
+                .failsWithin(Timeouts.WAIT)
                 .withThrowableThat()
                 .withMessageContaining("is being retried");
     }
@@ -236,7 +235,7 @@ class InboundPublisherTest {
         assertThat(route(null)).isEqualTo(1L);
         assertThat(route(null)).isEqualTo(2L);
 
-        assertThat(last).succeedsWithin(TIMEOUT);
+        assertThat(last).succeedsWithin(Timeouts.WAIT);
         assertThat(stats.filtered.sum()).isEqualTo(100_000);
     }
 
@@ -249,7 +248,7 @@ class InboundPublisherTest {
         assertThat(route(new WampException(Uri.of(error), Payload.EMPTY))).isEqualTo(1L);
         FakeRealm.Publication retry = next();
 
-        assertThat(publisher.skip()).succeedsWithin(TIMEOUT).isEqualTo(1);
+        assertThat(publisher.skip()).succeedsWithin(Timeouts.WAIT).isEqualTo(1);
 
         assertThat(poison).isCompleted();
         assertThat(retry.result()).isCancelled();
@@ -282,7 +281,7 @@ class InboundPublisherTest {
         route(new IOException("not now"));
 
         assertThat(second)
-                .failsWithin(TIMEOUT)
+                .failsWithin(Timeouts.WAIT)
                 .withThrowableThat()
                 .withMessageContaining("stopped");
         assertThat(realm.publications).isEmpty();
@@ -293,7 +292,7 @@ class InboundPublisherTest {
         isRoutingReady = false;
         open(PUBLISH);
         accept("true");
-        await().atMost(TIMEOUT).until(() -> publisher.currentError().startsWith("waiting"));
+        await().until(() -> publisher.currentError().startsWith("waiting"));
         assertThat(realm.publications).isEmpty();
 
         isRoutingReady = true;
@@ -311,7 +310,7 @@ class InboundPublisherTest {
         open(PUBLISH);
         accept("1");
         accept("2");
-        await().atMost(TIMEOUT).until(() -> stats.retried.sum() > 20);
+        await().until(() -> stats.retried.sum() > 20);
         assertThat(publisher.currentError()).contains("codec");
 
         uriOf = Uri::of;
@@ -338,7 +337,7 @@ class InboundPublisherTest {
         for (int i = 0; i < count; i++) {
             route(null);
         }
-        await().atMost(TIMEOUT).until(() -> NodeMemory.SHARED.bridges().used() <= before);
+        await().until(() -> NodeMemory.SHARED.bridges().used() <= before);
         assertThat(publisher.isFull()).isFalse();
     }
 
@@ -356,14 +355,14 @@ class InboundPublisherTest {
         for (int left = publisher.pendingCount() - 15; left > 0; left--) {
             route(null);
         }
-        await().atMost(TIMEOUT).until(() -> publisher.pendingCount() == 15);
+        await().until(() -> publisher.pendingCount() == 15);
         assertThat(publisher.isFull()).isTrue();
 
         stuck.result()
                 .completeExceptionally(
                         new WampException(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY));
 
-        await().atMost(TIMEOUT).until(() -> !publisher.isFull());
+        await().until(() -> !publisher.isFull());
     }
 
     @Test
@@ -378,7 +377,7 @@ class InboundPublisherTest {
         first.result().complete(1L);
 
         assertThat(buffered)
-                .failsWithin(TIMEOUT)
+                .failsWithin(Timeouts.WAIT)
                 .withThrowableThat()
                 .withMessageContaining("stopped");
         assertThat(realm.publications).isEmpty();
@@ -393,7 +392,7 @@ class InboundPublisherTest {
                     throw new IllegalArgumentException("invalid topic");
                 };
 
-        assertThat(accept("1")).succeedsWithin(TIMEOUT);
+        assertThat(accept("1")).succeedsWithin(Timeouts.WAIT);
 
         assertThat(stats.lastError().cause()).startsWith("failed to store dead letters");
         assertThat(deadLetters.size()).isEqualTo(1);
@@ -404,7 +403,7 @@ class InboundPublisherTest {
         open(PUBLISH);
         var record = new BridgeRecord("1", "t", null, List.of(), null, null, 0, Dict.EMPTY);
 
-        assertThat(publisher.deadLetter(record, "corrupt")).succeedsWithin(TIMEOUT);
+        assertThat(publisher.deadLetter(record, "corrupt")).succeedsWithin(Timeouts.WAIT);
 
         assertThat(BridgeRecordCodec.hasContent(deadLetters.list(-1, 1).getFirst().content()))
                 .isFalse();
@@ -421,7 +420,7 @@ class InboundPublisherTest {
         }
 
         new JsonSerializer().newWriter().write(List.of(List.of(route(null))));
-        await().atMost(TIMEOUT).until(() -> deadLetters.size() == 3);
+        await().until(() -> deadLetters.size() == 3);
     }
 
     @Test

@@ -1,7 +1,8 @@
 package io.patchbay.bridge.mapping;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
@@ -42,16 +43,16 @@ class ConnectionSupervisorTest {
         var error = new AtomicReference<>(Optional.of("not connected yet"));
         try (var link = new ConnectionSupervisor("link", settings -> settings, () -> NEVER)) {
             link.update(spec, connectorWithError(Optional::empty));
-            await().atMost(Duration.ofMinutes(1)).until(link::isOpen);
+            await().until(link::isOpen);
             Baseline baseline = link.beforeUpdate();
 
             link.update(spec, connectorWithError(error::get));
-            await().atMost(Duration.ofMinutes(1)).until(link::isOpen);
+            await().until(link::isOpen);
 
             assertThat(baseline.regression())
                     .hasValue("link link no longer opens: not connected yet");
             error.set(Optional.empty());
-            await().atMost(Duration.ofMinutes(1)).until(() -> baseline.regression().isEmpty());
+            await().until(() -> baseline.regression().isEmpty());
         }
     }
 
@@ -77,7 +78,6 @@ class ConnectionSupervisorTest {
     }
 
     private static void awaitFailure(ConnectionSupervisor link, Failure.Kind kind) {
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> link.failure().orElseThrow().kind() == kind);
+        await().until(() -> link.failure().orElseThrow().kind() == kind);
     }
 }

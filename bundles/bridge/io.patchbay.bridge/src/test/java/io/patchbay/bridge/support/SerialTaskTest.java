@@ -2,6 +2,8 @@ package io.patchbay.bridge.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.testsupport.Timeouts;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.CountDownLatch;
@@ -10,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 class SerialTaskTest {
-    private static final long TIMEOUT_MILLIS = 60_000;
 
     @Test
     void runsWhileMoreTasksHangInMonitorsThanThereCanBeCarriers() throws Exception {
@@ -30,13 +31,13 @@ class SerialTaskTest {
                                 })
                         .start();
             }
-            assertThat(hanging.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(hanging.await(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             var steps = new AtomicLong();
             var healthy =
                     new SerialTask(
                             "healthy", () -> steps.incrementAndGet() < 3 ? 1000 : SerialTask.DONE);
             healthy.start();
-            assertThat(healthy.join(TIMEOUT_MILLIS)).isTrue();
+            assertThat(healthy.join(Timeouts.WAIT_MILLIS)).isTrue();
         } finally {
             gate.release(300);
         }
@@ -54,7 +55,7 @@ class SerialTaskTest {
                         });
         task.start();
         for (int i = 0; i < 1000; i++) {
-            assertThat(steps.tryAcquire(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(steps.tryAcquire(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             task.wake();
         }
     }

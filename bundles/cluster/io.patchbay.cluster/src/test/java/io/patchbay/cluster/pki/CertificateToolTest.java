@@ -3,7 +3,6 @@ package io.patchbay.cluster.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayOutputStream;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-@Timeout(120)
 class CertificateToolTest {
     @TempDir Path base;
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();

@@ -1,7 +1,8 @@
 package io.patchbay.store.replication;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -51,8 +52,7 @@ class ClusterIdentityTest {
     }
 
     private static void awaitReason(Member member, String text) {
-        await().atMost(InProcessCluster.TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () ->
                                 assertThat(member.replication().unmetCondition().orElse(""))
                                         .contains(text));

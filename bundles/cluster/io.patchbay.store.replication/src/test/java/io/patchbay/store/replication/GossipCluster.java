@@ -1,6 +1,6 @@
 package io.patchbay.store.replication;
 
-import static org.awaitility.Awaitility.await;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import io.patchbay.cluster.swim.SwimGossip;
 import io.patchbay.cluster.swim.SwimProtocol;

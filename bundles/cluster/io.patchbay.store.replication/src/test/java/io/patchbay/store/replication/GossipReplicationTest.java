@@ -1,7 +1,8 @@
 package io.patchbay.store.replication;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.store.replication.InProcessCluster.Member;
 import io.patchbay.store.replication.replica.DisseminationSettings;
@@ -30,8 +31,7 @@ class GossipReplicationTest {
             members.get(3).remove("users", "alice");
             awaitValue(members, "alice", null);
             for (Member member : members) {
-                await().atMost(InProcessCluster.TIMEOUT)
-                        .until(() -> member.store().map("users").size() == 61);
+                await().until(() -> member.store().map("users").size() == 61);
                 ReplicaCounters counters =
                         member.replication().replicator().orElseThrow().counters();
                 assertThat(counters.pushed.sum()).isZero();

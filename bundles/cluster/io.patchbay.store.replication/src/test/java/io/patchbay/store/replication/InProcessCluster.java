@@ -1,17 +1,17 @@
 package io.patchbay.store.replication;
 
-import static org.awaitility.Awaitility.await;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import io.patchbay.spi.cluster.ClusterIdentity.Verdict;
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.testsupport.MemoryStore;
+import io.patchbay.testsupport.Timeouts;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A cluster of replicating nodes in one process. */
 final class InProcessCluster implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Map<String, Member> members = new TreeMap<>();
     private final List<InMemoryConnection> connections = new ArrayList<>();
@@ -106,7 +105,7 @@ final class InProcessCluster implements AutoCloseable {
 
         /** Waits until the store is available. */
         Store store() throws Exception {
-            return store.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return store.get(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS);
         }
 
         void put(String map, String key, String value) throws Exception {
@@ -120,7 +119,7 @@ final class InProcessCluster implements AutoCloseable {
         private void commit(Change change) throws Exception {
             store().commit(List.of(change))
                     .toCompletableFuture()
-                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    .get(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS);
         }
 
         @Nullable String get(String map, String key) throws Exception {
@@ -132,7 +131,7 @@ final class InProcessCluster implements AutoCloseable {
 
         /** Waits until the key has the given value, or is absent if the value is {@code null}. */
         void awaitValue(String map, String key, @Nullable String value) {
-            await().atMost(TIMEOUT).until(() -> Objects.equals(get(map, key), value));
+            await().until(() -> Objects.equals(get(map, key), value));
         }
     }
 
@@ -190,7 +189,7 @@ final class InProcessCluster implements AutoCloseable {
 
     private static void handshake(Member one, Member other) {
         if (!negotiate(one, other)) {
-            await().atMost(TIMEOUT).until(() -> negotiate(one, other));
+            await().until(() -> negotiate(one, other));
         }
     }
 

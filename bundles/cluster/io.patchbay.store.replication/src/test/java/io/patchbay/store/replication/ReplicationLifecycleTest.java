@@ -1,8 +1,9 @@
 package io.patchbay.store.replication;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -21,8 +22,8 @@ import io.patchbay.store.replication.replica.Replica;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 import io.patchbay.store.replication.replica.ReplicationAnomaly;
 import io.patchbay.testsupport.MemoryStore;
+import io.patchbay.testsupport.Timeouts;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -311,8 +312,7 @@ class ReplicationLifecycleTest {
         nodes.connectAll();
 
         assertThat(restarted.store().map("users").size()).isEqualTo(3001);
-        await().atMost(InProcessCluster.TIMEOUT)
-                .until(() -> restarted.replication().unmetCondition().isEmpty());
+        await().until(() -> restarted.replication().unmetCondition().isEmpty());
     }
 
     @Test
@@ -326,9 +326,7 @@ class ReplicationLifecycleTest {
 
         nodes.connectAll();
 
-        await().atMost(InProcessCluster.TIMEOUT)
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> b.store().isSyncedWith("a"));
+        await().pollInterval(Duration.ofMillis(1)).until(() -> b.store().isSyncedWith("a"));
         assertThat(b.get("users", "alice")).isNull();
     }
 
@@ -347,8 +345,7 @@ class ReplicationLifecycleTest {
         a.replication().expel("stranger");
 
         var expected = new Members(Set.of("a", "b"), Set.of("c", "stranger"), Set.of());
-        await().atMost(InProcessCluster.TIMEOUT)
-                .until(() -> b.replication().members().equals(expected));
+        await().until(() -> b.replication().members().equals(expected));
     }
 
     @Test
@@ -386,14 +383,13 @@ class ReplicationLifecycleTest {
         a.replication().expel("b");
 
         nodes.connectAll();
-        await().atMost(InProcessCluster.TIMEOUT).until(b::isShutdownRequested);
+        await().until(b::isShutdownRequested);
         nodes.partitionAll();
         b.replication().close();
         // It reaches no node that could tell it again.
         Member restarted = nodes.start("b", b.localStore());
 
-        await().atMost(InProcessCluster.TIMEOUT)
-                .until(
+        await().until(
                         () ->
                                 restarted
                                         .replication()
@@ -417,10 +413,8 @@ class ReplicationLifecycleTest {
         Member restarted = nodes.start("b", b.localStore());
         nodes.connectAll();
 
-        await().atMost(InProcessCluster.TIMEOUT)
-                .until(() -> mismatches(a) + mismatches(restarted) > 0);
-        await().atMost(InProcessCluster.TIMEOUT)
-                .until(() -> "1".equals(restarted.get("users", "alice")));
+        await().until(() -> mismatches(a) + mismatches(restarted) > 0);
+        await().until(() -> "1".equals(restarted.get("users", "alice")));
         assertThat(a.get("users", "alice")).isEqualTo("1");
     }
 
@@ -490,9 +484,7 @@ class ReplicationLifecycleTest {
             member.awaitValue("users", "kept", "1");
             member.awaitValue("users", "changed", "1");
             member.awaitValue("users", "added", null);
-            Awaitility.await()
-                    .atMost(InProcessCluster.TIMEOUT)
-                    .until(() -> member.store().isSettled("users", "added"));
+            Timeouts.await().until(() -> member.store().isSettled("users", "added"));
             assertThat(member.store().lastRestoreId()).contains(a.store().incarnation());
         }
         b.put("users", "later", "3");
@@ -530,8 +522,7 @@ class ReplicationLifecycleTest {
         b = nodes.start("b");
         nodes.connectAll();
         await().until(() -> b.replication().members().active().size() == 2);
-        await().atMost(InProcessCluster.TIMEOUT)
-                .until(
+        await().until(
                         () -> {
                             b.replication().resign(Set.of("a"));
                             return a.replication().members().resigned().contains("b");
@@ -562,8 +553,8 @@ class ReplicationLifecycleTest {
         var second = a.store().restore(Path.of("backup"));
         submitted.countDown();
 
-        assertThat(first).succeedsWithin(InProcessCluster.TIMEOUT);
-        assertThat(second).succeedsWithin(InProcessCluster.TIMEOUT);
+        assertThat(first).succeedsWithin(Timeouts.WAIT);
+        assertThat(second).succeedsWithin(Timeouts.WAIT);
         assertThat(a.get("users", "alice")).isEqualTo("1");
     }
 
@@ -597,7 +588,7 @@ class ReplicationLifecycleTest {
                             block(new CountDownLatch(1));
                         });
         submitted.countDown();
-        assertThat(reported.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(reported.await(Timeouts.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private static void block(CountDownLatch latch) {
@@ -694,20 +685,14 @@ class ReplicationLifecycleTest {
             b.put("users", "realm\0eve", "secret of b");
             nodes.connectAll();
 
-            await().atMost(InProcessCluster.TIMEOUT)
-                    .until(
-                            () ->
-                                    log.list
-                                            .toString()
-                                            .contains("conflict in users on key realm/eve"));
+            await().until(() -> log.list.toString().contains("conflict in users on key realm/eve"));
         } finally {
             logger.detachAppender(log);
         }
         assertThat(log.list.toString())
                 .contains("update by a", "(winner)")
                 .doesNotContain("secret");
-        await().atMost(InProcessCluster.TIMEOUT)
-                .until(() -> a.replication().state().conflicts() > 0);
+        await().until(() -> a.replication().state().conflicts() > 0);
         assertThat(
                         ConflictProcedure.list(a.replication().replicator())
                                 .toCompletableFuture()
@@ -738,7 +723,7 @@ class ReplicationLifecycleTest {
         assertThat(a.replication().unmetCondition().orElseThrow()).contains("the disk is gone");
         assertThat(a.isShutdownRequested()).isTrue();
         assertThat(a.store().restore(Path.of("backup")))
-                .failsWithin(InProcessCluster.TIMEOUT)
+                .failsWithin(Timeouts.WAIT)
                 .withThrowableThat()
                 .withMessageContaining("the disk is gone");
     }

@@ -1,8 +1,9 @@
 package io.patchbay.store.replication;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.StoredMap;
@@ -229,8 +230,7 @@ class StoreQuotaTest {
             InProcessCluster.Member b = cluster.start("b");
             cluster.connectAll();
             var likePeer = new StoreQuota(local, MemoryPolicy.STORED_RECORDS.bytes());
-            await().atMost(InProcessCluster.TIMEOUT)
-                    .until(
+            await().until(
                             () ->
                                     likePeer.capacityUpdate("b").isEmpty()
                                             && a.store().peerNames().contains("b"));

@@ -1,8 +1,9 @@
 package io.patchbay.gateway.outbound;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -13,6 +14,7 @@ import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.support.memory.RealmMemory;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -21,7 +23,6 @@ import io.patchbay.wamp.WampError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,7 +47,6 @@ import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-@Timeout(30)
 class HttpServiceInvokerTest {
     private static final String COMPLETE_RESPONSE = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
     private static final String STALLED_RESPONSE =
@@ -130,7 +130,7 @@ class HttpServiceInvokerTest {
         return procedure
                 .onCall(Dict.EMPTY, Payload.of(List.of(), kwargs))
                 .toCompletableFuture()
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
     }
 

@@ -1,9 +1,9 @@
 package io.patchbay.management.wamp;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
+import static io.patchbay.testsupport.Timeouts.await;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
@@ -31,7 +31,6 @@ import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,7 +50,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Calls n1, which is connected to n2. The member n3 is unreachable. */
-@Timeout(60)
 class NodeCallsTest {
     private static final int LARGE_BYTES = 1 << 20;
 

@@ -15,11 +15,11 @@ import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.net.EventLoops;
 import io.patchbay.testsupport.TestCertificate;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +42,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
 /** Stalls each side of an exchange at each stage, and checks which side is blamed. */
-@Timeout(120)
 class StalledExchangeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final String HEAD = "HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n";
@@ -208,7 +207,7 @@ class StalledExchangeTest {
     private long loopCpuNanos() throws Exception {
         return loops.workers()
                 .submit(ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime)
-                .get(30, TimeUnit.SECONDS);
+                .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static void respond(Socket socket, int bytes) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.testsupport.MemoryStore;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,7 +107,7 @@ class SpecConfigurationTest {
             configuration.update(Map.of("x.value", "1"), Map.of());
             store.setDiskFull(false);
 
-            assertThat(stored.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(stored.await(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         }
         items.refresh(store);
         assertThat(items.all()).containsOnlyKeys("x");

@@ -11,13 +11,13 @@ import io.patchbay.spi.cluster.Node;
 import io.patchbay.testkit.ManualLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testsupport.InMemoryChannel;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -658,7 +658,7 @@ class ClusterTest {
     }
 
     private static void assertFreed(List<? extends WeakReference<?>> references) {
-        Awaitility.await()
+        Timeouts.await()
                 .untilAsserted(
                         () -> {
                             System.gc();

@@ -1,8 +1,9 @@
 package io.patchbay.core.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
@@ -97,8 +98,7 @@ class ManagementAcrossNodesTest {
 
     private Payload call(String name, Map<String, Object> arguments, Map<String, Object> keywords) {
         CompletableFuture<Payload> result = callAsync(name, arguments, keywords);
-        await().atMost(Duration.ofSeconds(60))
-                .until(
+        await().until(
                         () -> {
                             nodes.settle();
                             return result.isDone();

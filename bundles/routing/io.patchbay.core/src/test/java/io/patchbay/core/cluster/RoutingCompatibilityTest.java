@@ -1,7 +1,8 @@
 package io.patchbay.core.cluster;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -170,7 +171,6 @@ class RoutingCompatibilityTest {
     private void settleUntil(Callable<Boolean> condition) {
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(60))
                 .until(
                         () -> {
                             receiver.settle();

@@ -1,7 +1,8 @@
 package io.patchbay.core.connection;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.session.Identity;

@@ -1,7 +1,8 @@
 package io.patchbay.core.connection;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.auth.anonymous.AnonymousAuth;
@@ -135,7 +136,6 @@ class LoginAttackTest {
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(1))
                 .until(() -> messages.addAll(client.received()));
         return messages.getFirst();
     }

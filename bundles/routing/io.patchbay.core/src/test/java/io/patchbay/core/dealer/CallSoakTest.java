@@ -1,7 +1,8 @@
 package io.patchbay.core.dealer;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.CloseReason;
@@ -359,8 +360,7 @@ class CallSoakTest {
         await().atMost(Duration.ofMinutes(5)).until(() -> started.get() >= CALLS);
         isStopping = true;
 
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
+        await().untilAsserted(
                         () ->
                                 assertThat(completed.get() + abandoned.get())
                                         .isEqualTo(started.get()));

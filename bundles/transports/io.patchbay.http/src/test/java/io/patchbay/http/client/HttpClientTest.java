@@ -1,8 +1,9 @@
 package io.patchbay.http.client;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpResponse;
@@ -13,10 +14,10 @@ import io.patchbay.api.outbound.OutboundClient;
 import io.patchbay.http.server.ListenerFixture;
 import io.patchbay.http.server.MetricSnapshot;
 import io.patchbay.net.outbound.OutboundService;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,10 +37,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 
 /** Tests the outbound client against an HTTP listener. */
-@Timeout(90)
 class HttpClientTest {
     private static final int LARGE_BODY_BYTES = 8 * 1024 * 1024;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ListenerFixture fixture = new ListenerFixture();
     private final OutboundClient client =
@@ -57,7 +56,7 @@ class HttpClientTest {
                         URI.create("http://127.0.0.1:" + port + path),
                         Map.of("x-a", List.of("b")),
                         bytes(body))
-                .withTimeouts(TIMEOUT, TIMEOUT);
+                .withTimeouts(Timeouts.WAIT, Timeouts.WAIT);
     }
 
     private static ClientRequest upload(int port, Flow.Publisher<ByteBuffer> body, long length) {
@@ -70,14 +69,14 @@ class HttpClientTest {
 
     private static HttpResponse awaitResponse(CompletableFuture<HttpResponse> response)
             throws Exception {
-        return response.get(60, TimeUnit.SECONDS);
+        return response.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Reads the entire response body. */
     private static String read(HttpResponse response) throws Exception {
         var collector = new BodyCollector();
         response.stream().orElseThrow().subscribe(collector);
-        return collector.text.get(60, TimeUnit.SECONDS);
+        return collector.text.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static final class BodyCollector implements Flow.Subscriber<ByteBuffer> {
@@ -203,7 +202,7 @@ class HttpClientTest {
     void abortsRequestOnTimeoutOrCancellation() throws Exception {
         fixture.mount("/never", request -> new CompletableFuture<>());
         ClientRequest longTimeout = request("GET", fixture.port(), "/never", "");
-        var shortTimeout = longTimeout.withTimeouts(TIMEOUT, Duration.ofMillis(50));
+        var shortTimeout = longTimeout.withTimeouts(Timeouts.WAIT, Duration.ofMillis(50));
 
         assertThatThrownBy(() -> awaitResponse(client.stream(shortTimeout)))
                 .hasMessageContaining("timed out after 50 ms");

@@ -7,7 +7,6 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SettingsBinder;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 
 /** Tests the defense against DNS rebinding. */
-@Timeout(60)
 class AllowedHostsTest {
     private static String get(ListenerFixture fixture, String host, String headers)
             throws IOException {

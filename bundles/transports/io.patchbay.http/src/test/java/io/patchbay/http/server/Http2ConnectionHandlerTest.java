@@ -1,17 +1,18 @@
 package io.patchbay.http.server;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.RequestHandling;
 import io.patchbay.testsupport.TestCertificate;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Tests HTTP/2 through ALPN over TLS and with prior knowledge over cleartext. */
-@Timeout(90)
 class Http2ConnectionHandlerTest {
     private static final int DATA = 0;
     private static final int HEADERS = 1;
@@ -115,7 +115,7 @@ class Http2ConnectionHandlerTest {
             }
 
             for (int i = 0; i < 50; i++) {
-                assertThat(responses.get(i).get(60, TimeUnit.SECONDS).body())
+                assertThat(responses.get(i).get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS).body())
                         .isEqualTo("GET /echo {i=[" + i + "]} ");
             }
             assertThat(new MetricSnapshot(fixture.listener()).get("patchbay_http_connections"))
@@ -164,10 +164,10 @@ class Http2ConnectionHandlerTest {
 
         try (HttpClient client = client()) {
             var response = client.sendAsync(request("/never").build(), BodyHandlers.discarding());
-            received.get(60, TimeUnit.SECONDS);
+            received.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             response.cancel(true);
 
-            aborted.get(60, TimeUnit.SECONDS);
+            aborted.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -195,7 +195,7 @@ class Http2ConnectionHandlerTest {
     void supportsCleartextWithPriorKnowledge() throws Exception {
         try (var plain = new ListenerFixture();
                 var socket = new Socket("127.0.0.1", open(plain))) {
-            socket.setSoTimeout(60_000);
+            socket.setSoTimeout(Timeouts.WAIT_MILLIS);
             socket.getOutputStream().write(encodeRequest("/echo", "x"));
             var in = new DataInputStream(socket.getInputStream());
 
@@ -209,7 +209,7 @@ class Http2ConnectionHandlerTest {
     void respondsWith400ToMalformedPath() throws Exception {
         try (var plain = new ListenerFixture();
                 var socket = new Socket("127.0.0.1", open(plain))) {
-            socket.setSoTimeout(60_000);
+            socket.setSoTimeout(Timeouts.WAIT_MILLIS);
             socket.getOutputStream().write(encodeRequest("/echo HTTP/1.1", "x"));
 
             byte[] head = frame(new DataInputStream(socket.getInputStream()), HEADERS);
@@ -222,7 +222,7 @@ class Http2ConnectionHandlerTest {
     void checksAuthorityOfLocalClient() throws Exception {
         try (var plain = new ListenerFixture();
                 var socket = new Socket("127.0.0.1", open(plain))) {
-            socket.setSoTimeout(60_000);
+            socket.setSoTimeout(Timeouts.WAIT_MILLIS);
             socket.getOutputStream().write(encodeRequest("/echo", "evil.example"));
 
             assertThat(dataFrame(new DataInputStream(socket.getInputStream()))).contains("421");
@@ -245,7 +245,7 @@ class Http2ConnectionHandlerTest {
         try (var plain = new ListenerFixture("idle.timeout", "10m");
                 var socket = new Socket("127.0.0.1", open(plain))) {
             plain.mount("/never", request -> new CompletableFuture<>());
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(Timeouts.WAIT_MILLIS);
             var bytes = new ByteArrayOutputStream();
             bytes.write(PREFACE);
             bytes.write(encodeFrame(SETTINGS, 0, 0, new byte[0]));

@@ -1,7 +1,8 @@
 package io.patchbay.http.server;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,12 +12,13 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.net.ShutdownEvent;
+import io.patchbay.testsupport.Ports;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.WampError;
 
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -29,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-@Timeout(60)
 class HttpListenerTest {
     private static final String GET = "GET /echo HTTP/1.1\r\nhost: x\r\n\r\n";
 
@@ -103,7 +104,7 @@ class HttpListenerTest {
 
         try (RawHttpClient client = fixture.connect()) {
             client.send(GET).readResponse();
-            fixture.listener().modified(ListenerFixture.properties("port", freePort()));
+            fixture.listener().modified(ListenerFixture.properties("port", Ports.reserve()));
 
             assertThat(fixture.port()).isNotEqualTo(originalPort);
             assertThat(client.readToEnd()).isEmpty();
@@ -169,7 +170,7 @@ class HttpListenerTest {
     @Test
     void rebindsSamePortWhenSocketSettingsChange() throws IOException {
         fixture.mountEcho("/echo");
-        int free = freePort();
+        int free = Ports.reserve();
         fixture.listener().modified(ListenerFixture.properties("port", free));
 
         fixture.listener().modified(ListenerFixture.properties("port", free, "backlog", 7));
@@ -240,13 +241,13 @@ class HttpListenerTest {
 
         try (RawHttpClient client = fixture.connect()) {
             client.send("GET /slow HTTP/1.1\r\nhost: x\r\n\r\n");
-            received.get(10, TimeUnit.SECONDS);
+            received.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             var closing = CompletableFuture.runAsync(fixture.listener()::deactivate);
             await().until(() -> fixture.listener().addresses().isEmpty());
             promise.complete(HttpResponse.of(200, "text/plain", "done"));
 
             assertThat(client.readToEnd()).contains("connection: close").endsWith("done");
-            closing.get(10, TimeUnit.SECONDS);
+            closing.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -267,7 +268,7 @@ class HttpListenerTest {
             client.send("late");
             assertThat(client.read(4)).asString().isEqualTo("LATE");
             // Apart from the listener's handlers, only the new protocol and the tail remain.
-            assertThat(upgrade.pipelines.poll(10, TimeUnit.SECONDS))
+            assertThat(upgrade.pipelines.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
                     .filteredOn(name -> !name.matches("(ChannelMemoryAccount|NioWritePoller).*"))
                     .hasSize(2);
 
@@ -296,12 +297,6 @@ class HttpListenerTest {
         var metrics = new MetricSnapshot(fixture.listener());
         assertThat(metrics.get("patchbay_http_responses_total")).isEqualTo(2);
         assertThat(metrics.get("patchbay_http_connections")).isNotNaN();
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Retries, because another process may briefly use the port. */

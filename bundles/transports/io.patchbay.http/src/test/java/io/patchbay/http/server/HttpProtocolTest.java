@@ -1,14 +1,15 @@
 package io.patchbay.http.server;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-@Timeout(60)
 class HttpProtocolTest {
     private static final String CLOSE = "host: x\r\nconnection: close\r\n\r\n";
 
@@ -66,7 +66,7 @@ class HttpProtocolTest {
                         "POST /deep/a%2Bb/c HTTP/1.1\r\nX-Twice: 1\r\nx-TWICE: 2\r\n"
                                 + "content-length: 5\r\nhost: x\r\nconnection: close\r\n\r\nhello");
 
-        HttpRequest request = received.get(10, TimeUnit.SECONDS);
+        HttpRequest request = received.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         assertThat(response).startsWith("HTTP/1.1 204 ").doesNotContain("content-length");
         assertThat(request.method()).isEqualTo("POST");
         assertThat(request.path()).isEqualTo("/deep/a+b/c");
@@ -489,7 +489,7 @@ class HttpProtocolTest {
     }
 
     private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
-        T element = queue.poll(10, TimeUnit.SECONDS);
+        T element = queue.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         assertThat(element).isNotNull();
         return element;
     }

@@ -9,7 +9,6 @@ import io.patchbay.http.message.GzipCompressor;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 
 /** Tests the compression, default headers and limits that a listener applies to responses. */
-@Timeout(60)
 class HttpResponseProcessingTest {
     private static final String REQUEST_SUFFIX = " HTTP/1.1\r\nhost: x\r\nconnection: close\r\n";
 

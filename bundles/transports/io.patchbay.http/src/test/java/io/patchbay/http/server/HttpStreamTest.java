@@ -1,16 +1,17 @@
 package io.patchbay.http.server;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.RequestHandling;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests streamed request and response bodies. */
-@Timeout(90)
 class HttpStreamTest {
     private static final String GET = "GET /s HTTP/1.1\r\nhost: x\r\n\r\n";
     private static final int LARGE_BODY_BYTES = 8 * 1024 * 1024;
@@ -80,9 +80,7 @@ class HttpStreamTest {
         try (RawHttpClient client = fixture.connect()) {
             client.send("GET /s HTTP/1.0\r\n\r\n").readHead();
             // Once the socket buffers are full, the writer rejects further chunks.
-            await().during(1, TimeUnit.SECONDS)
-                    .atMost(60, TimeUnit.SECONDS)
-                    .until(() -> !tryWrite(body, chunks));
+            await().during(1, TimeUnit.SECONDS).until(() -> !tryWrite(body, chunks));
             body.end();
 
             assertThat(client.readToEnd()).hasSize(chunks.get() * CHUNK_BYTES);
@@ -134,14 +132,14 @@ class HttpStreamTest {
 
         try (RawHttpClient client = fixture.connect()) {
             client.send(GET);
-            received.get(30, TimeUnit.SECONDS);
+            received.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(aborted).isNotDone();
         }
 
-        aborted.get(30, TimeUnit.SECONDS);
+        aborted.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         var lateCallback = new CompletableFuture<Void>();
         received.get().exchange().onAbort(() -> lateCallback.complete(null));
-        lateCallback.get(30, TimeUnit.SECONDS);
+        lateCallback.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Test
@@ -159,7 +157,7 @@ class HttpStreamTest {
             client.send(GET).readHead();
         }
 
-        aborted.get(30, TimeUnit.SECONDS);
+        aborted.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
         await().until(() -> !body.write(bytes("x")));
     }
 
@@ -224,7 +222,7 @@ class HttpStreamTest {
             assertThat(client.readHead()).startsWith("HTTP/1.1 200 ");
 
             assertThat(client.readChunks()).isEqualTo(bytes);
-            sending.get(60, TimeUnit.SECONDS);
+            sending.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(
                             new MetricSnapshot(fixture.listener())
                                     .get("patchbay_http_body_memory_bytes"))
@@ -289,7 +287,10 @@ class HttpStreamTest {
                     "POST /s HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\n"
                             + "content-length: 2\r\n\r\n");
             var subscriber = new EchoSubscriber(response);
-            received.get(30, TimeUnit.SECONDS).exchange().body().subscribe(subscriber);
+            received.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .exchange()
+                    .body()
+                    .subscribe(subscriber);
 
             assertThat(client.readHead()).startsWith("HTTP/1.1 100 ");
             assertThat(client.send("hi").readResponse()).endsWith("hi");

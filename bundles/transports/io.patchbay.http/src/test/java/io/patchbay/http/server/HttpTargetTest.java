@@ -7,7 +7,6 @@ import io.patchbay.api.http.HttpResponse;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /** Tests the target, cookies and query parameters passed to a route. */
-@Timeout(60)
 class HttpTargetTest {
     private final ListenerFixture fixture = new ListenerFixture("allowed.hosts", "example.com");
     private final CompletableFuture<HttpRequest> received = new CompletableFuture<>();

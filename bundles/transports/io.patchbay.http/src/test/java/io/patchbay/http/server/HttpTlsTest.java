@@ -1,13 +1,13 @@
 package io.patchbay.http.server;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 
 import javax.net.ssl.SNIHostName;
@@ -27,7 +26,6 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /** Tests server certificate selection and reloading. */
-@Timeout(120)
 class HttpTlsTest {
     @TempDir static Path directory;
     private static TestCertificate first;
@@ -97,8 +95,7 @@ class HttpTlsTest {
                     .isEqualTo("first");
             replace(other.key(), key);
 
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> serverCommonName(fixture, "").equals("other"));
+            await().until(() -> serverCommonName(fixture, "").equals("other"));
             assertThat(fixture.port()).isEqualTo(port);
             assertThat(
                             new MetricSnapshot(fixture.listener())

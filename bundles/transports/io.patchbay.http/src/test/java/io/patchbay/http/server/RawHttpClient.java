@@ -1,5 +1,7 @@
 package io.patchbay.http.server;
 
+import io.patchbay.testsupport.Timeouts;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -13,14 +15,13 @@ import java.util.regex.Pattern;
 /** An HTTP test client that sends arbitrary bytes unchanged. */
 final class RawHttpClient implements Closeable {
     private static final Pattern LENGTH = Pattern.compile("content-length: (\\d+)");
-    private static final int TIMEOUT_MS = 10_000;
 
     private final Socket socket;
     private final InputStream in;
 
     RawHttpClient(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream());
     }

@@ -1,7 +1,8 @@
 package io.patchbay.transport.rawsocket;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.epoll.Epoll;
 import io.patchbay.api.transport.CloseReason;
@@ -17,7 +18,6 @@ import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,7 +33,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests back-pressure and timeouts with slow or unresponsive peers. */
-@Timeout(120)
 class BackPressureTest {
     private static final int PING = 1 << 24;
     private static final int PONG = 2 << 24;

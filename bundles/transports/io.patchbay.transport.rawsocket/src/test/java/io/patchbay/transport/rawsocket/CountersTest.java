@@ -1,7 +1,8 @@
 package io.patchbay.transport.rawsocket;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.testkit.RecordingAcceptor;
@@ -9,14 +10,12 @@ import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-@Timeout(60)
 class CountersTest {
     private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.MSGPACK);
     private final RawSocketTestServer server =

@@ -9,7 +9,6 @@ import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
 
-@Timeout(120)
 class FramingTest {
     private static final int PING = 1 << 24;
     private static final int PONG = 2 << 24;

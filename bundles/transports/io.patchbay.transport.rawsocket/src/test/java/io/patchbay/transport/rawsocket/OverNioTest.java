@@ -1,5 +1,6 @@
 package io.patchbay.transport.rawsocket;
 
+
 /** Runs the transport contract with NIO instead of epoll. */
 class OverNioTest extends RawSocketTransportTest {
     @Override

@@ -3,6 +3,7 @@ package io.patchbay.transport.rawsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.testkit.TransportContract.Client;
+import io.patchbay.testsupport.Timeouts;
 
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -24,7 +25,6 @@ import javax.net.ssl.SSLException;
 
 /** A RawSocket test client that can send arbitrary bytes. */
 final class RawClient implements Client {
-    private static final int TIMEOUT_MS = 10_000;
 
     private final Closeable socket;
     private final OutputStream out;
@@ -37,7 +37,7 @@ final class RawClient implements Client {
     }
 
     static RawClient over(Socket socket) throws IOException {
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         socket.setTcpNoDelay(true);
         return new RawClient(socket, socket.getOutputStream(), socket.getInputStream());
     }

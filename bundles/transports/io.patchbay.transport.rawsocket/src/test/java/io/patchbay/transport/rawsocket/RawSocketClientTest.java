@@ -14,6 +14,7 @@ import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
 import io.patchbay.testsupport.TestCertificate;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,7 +103,7 @@ class RawSocketClientTest {
                     return clientRouter.open(connection, serializer).orElseThrow();
                 },
                 failure -> outcome.complete(failure.toString()));
-        return outcome.orTimeout(30, TimeUnit.SECONDS).join();
+        return outcome.orTimeout(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
     private void assertExchangesMessages() {

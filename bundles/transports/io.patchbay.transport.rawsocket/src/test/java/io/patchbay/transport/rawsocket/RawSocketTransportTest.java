@@ -1,7 +1,8 @@
 package io.patchbay.transport.rawsocket;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.Unpooled;
 import io.patchbay.api.transport.ConnectionAcceptor;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
+import io.patchbay.testsupport.Ports;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 
-@Timeout(60)
 class ReconfigurationTest {
     private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.MSGPACK);
     private final RawSocketTestServer server = new RawSocketTestServer(router);
@@ -52,7 +51,7 @@ class ReconfigurationTest {
 
     @Test
     void rebindsSamePort() throws IOException {
-        String port = String.valueOf(freePort());
+        String port = String.valueOf(Ports.reserve());
         try (var fixed = new RawSocketTestServer(router, "port", port);
                 RawClient old = RawClient.connectAndHandshake(fixed.address())) {
             Thread rebind = Thread.startVirtualThread(() -> fixed.modify("host", "0.0.0.0"));
@@ -66,7 +65,7 @@ class ReconfigurationTest {
 
     @Test
     void restoresPortWhenRebindFails() throws IOException {
-        String port = String.valueOf(freePort());
+        String port = String.valueOf(Ports.reserve());
         try (var fixed = new RawSocketTestServer(router, "port", port);
                 RawClient old = RawClient.connectAndHandshake(fixed.address())) {
             fixed.modify("host", "192.0.2.1");
@@ -167,12 +166,6 @@ class ReconfigurationTest {
             thread.join();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
         }
     }
 

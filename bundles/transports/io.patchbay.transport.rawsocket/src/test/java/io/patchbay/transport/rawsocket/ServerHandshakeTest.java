@@ -7,14 +7,12 @@ import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 
-@Timeout(60)
 class ServerHandshakeTest {
     private final RecordingAcceptor router =
             new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK, StubSerializer.CBOR);

@@ -1,5 +1,6 @@
 package io.patchbay.transport.websocket;
 
+import static io.patchbay.testsupport.Timeouts.await;
 import static io.patchbay.transport.websocket.WsClient.BINARY;
 import static io.patchbay.transport.websocket.WsClient.CONTINUATION;
 import static io.patchbay.transport.websocket.WsClient.FIN;
@@ -10,7 +11,6 @@ import static io.patchbay.transport.websocket.WsClient.concat;
 import static io.patchbay.transport.websocket.WsClient.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.transport.Connection;
 import io.patchbay.testkit.RecordingConnectionHandler;

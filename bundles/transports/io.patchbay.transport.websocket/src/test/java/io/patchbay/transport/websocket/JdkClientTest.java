@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.testkit.RecordingConnectionHandler;
+import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,8 @@ class JdkClientTest extends WsTest {
         assertThat(listener.next()).hasSize(200_000);
 
         socket.sendClose(WebSocket.NORMAL_CLOSURE, "bye").get();
-        assertThat(listener.closed.get(10, TimeUnit.SECONDS)).isEqualTo(1000);
+        assertThat(listener.closed.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                .isEqualTo(1000);
         router.nextHandler().awaitClosed();
     }
 
@@ -63,7 +65,8 @@ class JdkClientTest extends WsTest {
 
         peer.connection().loop().execute(() -> peer.connection().close(CloseReason.GOING_AWAY));
 
-        assertThat(listener.closed.get(10, TimeUnit.SECONDS)).isEqualTo(1001);
+        assertThat(listener.closed.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                .isEqualTo(1001);
         peer.awaitClosed();
     }
 
@@ -72,7 +75,7 @@ class JdkClientTest extends WsTest {
         return http.newWebSocketBuilder()
                 .subprotocols("wamp.2." + serializer)
                 .buildAsync(URI.create("ws://127.0.0.1:" + port + "/ws"), listener)
-                .get(10, TimeUnit.SECONDS);
+                .get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** A listener that reassembles and records messages, decoding binary data as ISO-8859-1. */
@@ -83,7 +86,7 @@ class JdkClientTest extends WsTest {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
         String next() throws InterruptedException {
-            String next = received.poll(10, TimeUnit.SECONDS);
+            String next = received.poll(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(next).isNotNull();
             return next;
         }

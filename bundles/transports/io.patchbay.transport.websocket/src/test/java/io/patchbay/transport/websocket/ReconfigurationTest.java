@@ -1,7 +1,8 @@
 package io.patchbay.transport.websocket;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.support.health.NodeHealth;
 import io.patchbay.support.health.Problem;

@@ -3,6 +3,7 @@ package io.patchbay.transport.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.testkit.TransportContract.Client;
+import io.patchbay.testsupport.Timeouts;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -29,7 +30,6 @@ final class WsClient implements Client {
     static final int PONG = 10;
     static final int FIN = 0x80;
 
-    private static final int TIMEOUT_MS = 10_000;
     private static final byte[] MASK = {0x12, (byte) 0xa3, 0x34, (byte) 0x90};
 
     private final Socket socket;
@@ -39,7 +39,7 @@ final class WsClient implements Client {
 
     private WsClient(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(Timeouts.WAIT_MILLIS);
         socket.setTcpNoDelay(true);
         this.in = new DataInputStream(socket.getInputStream());
         this.out = socket.getOutputStream();

@@ -5,12 +5,10 @@ import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 
 /** Base class that starts a WebSocket endpoint for each test. */
-@Timeout(60)
 abstract class WsTest {
     static {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);

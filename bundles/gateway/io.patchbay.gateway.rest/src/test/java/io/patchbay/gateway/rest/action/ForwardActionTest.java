@@ -1,7 +1,8 @@
 package io.patchbay.gateway.rest.action;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
@@ -14,6 +15,7 @@ import io.patchbay.api.outbound.ConnectionSettings;
 import io.patchbay.api.outbound.OutboundException;
 import io.patchbay.api.outbound.OutboundException.Reason;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;
@@ -213,7 +215,8 @@ class ForwardActionTest {
 
     @Test
     void cancelsUpstreamBodyOnTimeout() throws Exception {
-        ActionResult result = forward(200, true, 20).get(30, TimeUnit.SECONDS);
+        ActionResult result =
+                forward(200, true, 20).get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
 
         assertThat(((ActionResult.Failed) result).error()).containsEntry("status_code", 504L);
         await().until(() -> !body.hasSubscribers());
@@ -226,7 +229,8 @@ class ForwardActionTest {
 
         client.abort();
 
-        assertThat(result.get(30, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Failed.class);
+        assertThat(result.get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                .isInstanceOf(ActionResult.Failed.class);
         await().until(() -> !body.hasSubscribers());
     }
 
@@ -256,7 +260,8 @@ class ForwardActionTest {
     @ParameterizedTest
     @ValueSource(ints = {199, 600, 700})
     void returns502ForInvalidUpstreamStatus(int status) throws Exception {
-        ActionResult result = forward(status, false, 60_000).get(30, TimeUnit.SECONDS);
+        ActionResult result =
+                forward(status, false, 60_000).get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
 
         assertThat(((ActionResult.Failed) result).error()).containsEntry("status_code", 502L);
         await().until(() -> !body.hasSubscribers());

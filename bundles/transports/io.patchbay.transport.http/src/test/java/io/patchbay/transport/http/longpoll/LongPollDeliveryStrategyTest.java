@@ -1,7 +1,8 @@
 package io.patchbay.transport.http.longpoll;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -29,7 +30,6 @@ import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
 /** Tests the open, receive, send and close requests with a plain HTTP client. */
-@Timeout(60)
 class LongPollDeliveryStrategyTest {
     private static final byte[] EMPTY = {};
     private static final String BASE = LongPollClient.PATH;

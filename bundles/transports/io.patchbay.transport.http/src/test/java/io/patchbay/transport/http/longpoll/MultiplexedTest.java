@@ -11,7 +11,6 @@ import io.patchbay.testkit.StubSerializer;
 import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetSocketAddress;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Tests multiple WAMP connections over one HTTP/2 connection. */
-@Timeout(60)
 class MultiplexedTest {
     private static final int SESSIONS = 20;
 

@@ -16,14 +16,12 @@ import io.patchbay.testsupport.StubSharedMessage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 
 /** Tests the wire format and resumption of the event stream. */
-@Timeout(60)
 class EventStreamTest {
     private final RecordingAcceptor router =
             new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK);
