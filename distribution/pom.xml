@@ -218,6 +218,7 @@
                 <argument>src/release/ConfigurationFiles.java</argument>
                 <argument>src/main/etc</argument>
                 <argument>${project.build.directory}/etc</argument>
+                <argument>${project.build.directory}/patchbay-${project.version}/etc</argument>
               </arguments>
             </configuration>
           </execution>
@@ -312,7 +313,7 @@
                 <goals><goal>single</goal></goals>
                 <configuration>
                   <outputDirectory>${release.staging}</outputDirectory>
-                  <descriptors><descriptor>src/assembly/folder.xml</descriptor></descriptors>
+                  <descriptors><descriptor>src/assembly/staging.xml</descriptor></descriptors>
                 </configuration>
               </execution>
               <execution>

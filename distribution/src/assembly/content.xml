@@ -8,10 +8,6 @@
       <lineEnding>unix</lineEnding>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/etc</directory>
-      <outputDirectory>etc</outputDirectory>
-    </fileSet>
-    <fileSet>
       <directory>../features</directory>
       <outputDirectory>features</outputDirectory>
       <filtered>true</filtered>

@@ -5,6 +5,7 @@
     <format>dir</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <!-- ConfigurationFiles.java writes etc/, because an assembly would overwrite the files that a user has edited. -->
   <componentDescriptors>
     <componentDescriptor>src/assembly/content.xml</componentDescriptor>
   </componentDescriptors>

@@ -13,15 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
  * Writes the shipped {@code etc/} directory. Each settings record on the class path gets a file
  * with every key, its description and its default as comments.
  *
- * <p>The arguments are the source and the output directory. A source file of the same name
- * contributes its leading comment and the keys that it sets, and names an instance. Other source
- * files are copied.
+ * <p>The arguments are the source directory, the output directory, and the {@code etc/} of the
+ * runnable distribution. A source file of the same name contributes its leading comment and the
+ * keys that it sets, and names an instance. Other source files are copied.
  */
 final class ConfigurationFiles {
     private static final int LINE_LENGTH = 100;
@@ -38,12 +39,37 @@ final class ConfigurationFiles {
             files.put(file.getKey(), render(file.getKey(), file.getValue(), source));
         }
         Path output = Files.createDirectories(Path.of(arguments[1]));
-        for (Path stale : list(output)) {
-            Files.delete(stale);
+        Path runnable = Path.of(arguments[2]);
+        boolean isNew = Files.notExists(runnable);
+        Files.createDirectories(runnable);
+        var names = new TreeSet<>(files.keySet());
+        list(output).forEach(file -> names.add(file.getFileName().toString()));
+        for (String name : names) {
+            // A router runs from the build directory, so a rebuild must keep the user's changes.
+            if (isNew || haveSameContent(runnable.resolve(name), output.resolve(name))) {
+                replace(runnable.resolve(name), files.get(name));
+            }
+            replace(output.resolve(name), files.get(name));
         }
-        for (var file : files.entrySet()) {
-            String text = String.join("\n", file.getValue()) + "\n";
-            Files.writeString(output.resolve(file.getKey()), text);
+    }
+
+    /** Returns whether two files are equal, or both missing. */
+    private static boolean haveSameContent(Path first, Path second) throws IOException {
+        if (Files.isRegularFile(first) && Files.isRegularFile(second)) {
+            return Files.mismatch(first, second) < 0;
+        }
+        return Files.notExists(first) && Files.notExists(second);
+    }
+
+    /** Writes a file if it differs, or deletes it if {@code lines} is null. */
+    private static void replace(Path file, List<String> lines) throws IOException {
+        if (lines == null) {
+            Files.deleteIfExists(file);
+            return;
+        }
+        String text = String.join("\n", lines) + "\n";
+        if (Files.notExists(file) || !Files.readString(file).equals(text)) {
+            Files.writeString(file, text);
         }
     }
 
