@@ -14,6 +14,11 @@
   <name>Patchbay :: Distribution</name>
   <description>The runnable distribution as a directory, and the release packages</description>
 
+  <properties>
+    <!-- Whether to rewrite outdated reference pages instead of failing the build. -->
+    <samples.update>false</samples.update>
+  </properties>
+
   <dependencies>
     <!-- lib/: the class path of the launcher -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.launcher</artifactId></dependency>
@@ -197,6 +202,7 @@
                 <classpath/>
                 <argument>io.patchbay.reference.ReferencePages</argument>
                 <argument>docs/reference</argument>
+                <argument>${samples.update}</argument>
               </arguments>
             </configuration>
           </execution>
