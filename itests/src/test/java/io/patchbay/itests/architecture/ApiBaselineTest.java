@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 
 import io.patchbay.testsupport.SourceTree;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.Executable;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * Compares the SDK with its recorded baseline. The declarations are formatted here, because the
  * JDK's own descriptions vary between its releases.
  */
+@Tag("slow")
 class ApiBaselineTest {
     private static final Path BASELINE = SourceTree.root().resolve("itests/compatibility/api.txt");
     private static final String VERSIONING = "org.osgi.annotation.versioning.";

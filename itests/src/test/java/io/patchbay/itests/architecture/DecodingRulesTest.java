@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 
 import io.patchbay.json.Json;
@@ -18,6 +19,7 @@ import io.patchbay.wamp.format.ValueReader;
  * lists the exempt classes, with the reason that no client can exhaust the heap through them.
  */
 @AnalyzeClasses(packages = "io.patchbay", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
 class DecodingRulesTest {
     private static final String PARSER_LIBRARIES =
             "(com\\.fasterxml\\.jackson|com\\.nimbusds|net\\.minidev|org\\.yaml|org\\.snakeyaml|io\\.swagger|io\\.modelcontextprotocol)\\..*";

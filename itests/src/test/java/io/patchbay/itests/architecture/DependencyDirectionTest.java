@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  * all other bundles, which must not depend on each other. Add every new bundle to {@link #BUNDLES}.
  */
 @AnalyzeClasses(packages = "io.patchbay", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
 class DependencyDirectionTest {
     private static final String WAMP = "io.patchbay.wamp";
     private static final String API = "io.patchbay.api";

@@ -21,6 +21,7 @@ import io.patchbay.testsupport.TestCertificate;
 import io.patchbay.transport.rawsocket.RawSocketTransport;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import javax.net.ssl.SSLSocket;
 
 /** The rules that every kind of listener obeys. */
 @Isolated // the problems of a node are static
+@Tag("slow")
 class ListenersTest {
     enum Kind {
         HTTP,

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 
 import io.patchbay.api.transport.Connection;
@@ -22,6 +23,7 @@ import java.util.concurrent.ThreadPoolExecutor;
  * Requires the shipped bundles to use the shared thread factory, throttled logger and scheduler.
  */
 @AnalyzeClasses(packages = "io.patchbay", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("slow")
 class SharedMechanismsTest {
     @ArchTest
     static void platformThreadsComeFromThreads(JavaClasses classes) {

@@ -5,11 +5,13 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Keeps tests that run in parallel from stalling each other's threads. */
 @AnalyzeClasses(packages = "io.patchbay.itests")
+@ArchTag("slow")
 class TestThreadsTest {
     private static final String FLOODS = "Flood|FloodingUpstream|OverloadIT";
     private static final String RUN_ALONE = "SoakActivities|PresenceBenchmarkIT";

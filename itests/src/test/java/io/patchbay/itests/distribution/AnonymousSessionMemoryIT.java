@@ -9,6 +9,7 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Large messages of anonymous sessions cannot exhaust a small heap. */
+@Tag("load")
 class AnonymousSessionMemoryIT {
     private static final int MESSAGE_BYTES = 16_000_000;
 

@@ -10,6 +10,7 @@ import com.sun.tools.attach.VirtualMachine;
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.testsupport.TestCertificate;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import javax.management.remote.JMXServiceURL;
  * Bounds what the whole router allocates for a bridged record of 256 bytes. Unlike CPU time, that
  * does not depend on the machine. The optimizing compiler is off, so it removes no allocation.
  */
+@Tag("load")
 class BridgeAllocationIT {
     private static final int RECORDS = 50_000;
     private static final int BURST_RECORDS = 1000;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.MqttBroker;
+import io.patchbay.itests.brokers.MqttWireClient;
 import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Client;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -101,21 +103,23 @@ class BrokersIT {
     @Test
     @Tag("smoke")
     void documentedExampleBridgesMqttAndKafka() throws Exception {
-        assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
         kafka.createTopic("events", 1);
         kafka.createTopic("commands", 1);
         Path events = folder.resolve("events.txt");
-        Path commands = folder.resolve("commands.txt");
+        var commands = new CopyOnWriteArrayList<String>();
         TestCertificate identity = TestCertificate.create(folder, "localhost");
         try (var mqtt =
                         MqttBroker.start(
-                                MqttBroker.Kind.MOSQUITTO,
+                                MqttBroker.preferredKind(),
                                 folder,
                                 identity.certificate(),
                                 identity.key());
                 RouterProcess router = RouterProcess.in(folder);
                 var consumer = kafka.consume("events", events);
-                var subscriber = mqtt.subscribe("com/example/commands", commands)) {
+                var sensor = new MqttWireClient(mqtt.port());
+                var subscriber =
+                        new MqttWireClient(mqtt.port()).subscribe("com/example/commands")) {
+            FaultRoute.readInBackground(() -> commands.add(subscriber.next().text()));
             router.deploy(KAFKA);
             router.deploy(MQTT);
             Files.writeString(router.etc("bridges.json"), tour(mqtt));
@@ -124,14 +128,16 @@ class BrokersIT {
             eventually()
                     .until(
                             () -> {
-                                mqtt.publish("sensors/kitchen", "{\"celsius\": 21}");
+                                sensor.publish(
+                                        MqttWireClient.Message.of(
+                                                "sensors/kitchen", "{\"celsius\": 21}"));
                                 return lines(events).contains("{\"celsius\":21}");
                             });
             eventually()
                     .until(
                             () -> {
                                 kafka.produce("commands", "{\"light\": \"on\"}");
-                                return lines(commands).contains("{\"light\":\"on\"}");
+                                return commands.contains("{\"light\":\"on\"}");
                             });
         }
     }

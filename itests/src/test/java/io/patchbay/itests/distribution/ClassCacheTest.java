@@ -3,6 +3,7 @@ package io.patchbay.itests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Tests which class cache {@code bin/patchbay} selects, with a Java that prints its arguments. */
+@Tag("slow")
 class ClassCacheTest {
     private static final String RECORD = "-XX:ArchiveClassesAtExit=";
     private static final int MAGIC = 0xf00baba8;

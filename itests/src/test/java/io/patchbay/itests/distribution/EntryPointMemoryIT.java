@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
  * {@code HeapAccountingIT} does the same for messages, meta procedures and other nodes.
  */
 @Timeout(120)
+@Tag("load")
 class EntryPointMemoryIT {
     private static final int REQUESTS = 16;
 

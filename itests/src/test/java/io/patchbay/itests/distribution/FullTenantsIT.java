@@ -10,6 +10,7 @@ import io.patchbay.itests.client.Caller;
 import io.patchbay.json.Json;
 import io.patchbay.support.memory.MemoryPolicy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Fills the record quotas and the budgets of several tenants of one node at the same time. */
+@Tag("load")
 class FullTenantsIT {
     private static final long HEAP_BYTES = 256 << 20;
     private static final String UNAVAILABLE = "wamp.error.unavailable";

@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.patchbay.itests.client.Background;
 import io.patchbay.itests.client.Caller;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /** Fills the memory for downloads and for configuration. What does not fit must be refused. */
+@Tag("load")
 class GatewayCapacityIT {
     private static final int DOWNLOAD_BYTES = 300_000;
     private static final byte[] RESPONSE =

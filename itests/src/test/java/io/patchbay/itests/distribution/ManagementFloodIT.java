@@ -9,6 +9,7 @@ import io.patchbay.itests.client.ClientConnection;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketClientConnection;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
  * Calls every management procedure that a router with a small heap reports, with huge, deep, wide
  * and pipelined arguments.
  */
+@Tag("load")
 class ManagementFloodIT {
     private static final String OTHER_REALM = "com.other";
 

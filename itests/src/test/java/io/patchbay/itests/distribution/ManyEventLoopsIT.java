@@ -9,6 +9,7 @@ import io.patchbay.itests.client.Wamp;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Gives each of 16 event loops a large message, of which a 256 MiB heap holds only a few. */
+@Tag("load")
 class ManyEventLoopsIT {
     private static final int LOOPS = 16;
     private static final String LARGE = "x".repeat(15_000_000);

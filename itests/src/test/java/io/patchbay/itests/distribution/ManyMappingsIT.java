@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * hold. All routes share the node, because the limit applies to their sum. The heap is small to
  * keep the test short; {@code -Dmappings.heap=256} sets it in MiB.
  */
+@Tag("load")
 class ManyMappingsIT {
     private static final int HEAP_MIB = Integer.getInteger("mappings.heap", 96);
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import javax.management.remote.JMXServiceURL;
  * with the bytes that were charged. One member of the cluster is down, so tombstones remain.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("load")
 class StoredRecordMemoryIT {
     private static final Pattern CHARGED =
             Pattern.compile("patchbay_replication_charged_bytes\\{map=\"(.*)\"} (.*)");

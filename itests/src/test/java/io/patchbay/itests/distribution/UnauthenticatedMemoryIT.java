@@ -11,6 +11,7 @@ import io.patchbay.json.Json;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Clients without credentials cannot exhaust a small heap with default settings. */
+@Tag("load")
 class UnauthenticatedMemoryIT {
     private static final String RAW = "rawsocket-default";
     private static final String HTTP = "http-public";

@@ -1,8 +1,9 @@
 package io.patchbay.itests.hotdeploy;
 
+import static io.patchbay.testsupport.Timeouts.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
@@ -13,10 +14,10 @@ import io.patchbay.itests.client.WebSocketClientConnection;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Installs, updates and removes plug-ins in a running router without affecting other sessions. */
-@Isolated("its constant message rate would starve other tests")
 class HotDeployIT {
     private static final int SESSIONS = 200;
     private static final int CYCLES = Integer.getInteger("hotdeploy.cycles", 12);
@@ -62,6 +62,7 @@ class HotDeployIT {
     }
 
     @TestFactory
+    @Tag("smoke")
     Stream<DynamicTest> probeTests() {
         var probes =
                 framework.tests().stream()
@@ -76,11 +77,13 @@ class HotDeployIT {
     }
 
     @Test
+    @Tag("smoke")
     void rejectsUnknownProbeName() {
         assertThatIllegalArgumentException().isThrownBy(() -> framework.call("noSuchProbe"));
     }
 
     @Test
+    @Tag("load")
     void redeployingOtherPluginsDoesNotAffectRawSocketSessions() throws Exception {
         framework.call("writePorts");
         int port = port(0);
@@ -89,6 +92,7 @@ class HotDeployIT {
     }
 
     @Test
+    @Tag("load")
     void redeployingOtherPluginsDoesNotAffectWebSocketSessions() throws Exception {
         framework.call("writePorts");
         int port = port(1);

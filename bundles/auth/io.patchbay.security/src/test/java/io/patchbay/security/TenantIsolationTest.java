@@ -23,6 +23,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -130,6 +131,7 @@ class TenantIsolationTest {
     }
 
     @Property(tries = 10, seed = "1")
+    @Tag("slow")
     void tenantDoesNotAffectOtherRealms(@ForAll("steps") List<Step> steps) {
         try (var node = new SecurityHarness(REALMS)) {
             var world = new World(node);

@@ -42,6 +42,7 @@ import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -339,6 +340,7 @@ class LinkAndMappingManagerTest {
     }
 
     @Test
+    @Tag("slow")
     void passesTurnForMemoryOnWhileHealthCheckBlocks() throws Exception {
         sendResult = CompletableFuture.completedFuture(SendResult.unavailable("away"));
         apply(ordersMapping("exact", TOPIC, "old "));
@@ -381,6 +383,7 @@ class LinkAndMappingManagerTest {
     }
 
     @Test
+    @Tag("slow")
     void usesNodeNameInSinkNameAndTemplatesOnceItIsKnown() throws Exception {
         apply(ordersMapping("exact", TOPIC, "{{broker.node}} "));
         realm.publish(TOPIC, 1).join();
@@ -564,6 +567,7 @@ class LinkAndMappingManagerTest {
         "close, error",
         "close, uninterruptible"
     })
+    @Tag("slow")
     void reportsFaultyConnectorAndDeliversAfterItIsRemoved(String method, String fault)
             throws Exception {
         timeout = Duration.ofMillis(300);

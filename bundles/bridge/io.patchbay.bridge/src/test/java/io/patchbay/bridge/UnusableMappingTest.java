@@ -18,6 +18,7 @@ import io.patchbay.support.health.NodeHealth;
 import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,7 @@ class UnusableMappingTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void queuesEventsBeforeAndAfterRestart(Reason reason) {
         startWithQueuedEvent();
 

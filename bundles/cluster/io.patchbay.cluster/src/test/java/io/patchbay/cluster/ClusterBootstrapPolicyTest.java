@@ -11,6 +11,7 @@ import io.patchbay.spi.cluster.ClusterIdentity.Claim;
 import io.patchbay.spi.cluster.ClusterIdentity.State;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ class ClusterBootstrapPolicyTest {
     }
 
     @Test
+    @Tag("slow")
     void seedsAreRecognisedUnderAddressesThatNodesDoNotAdvertise() throws Exception {
         Path seeds = folder.resolve("seeds");
         for (String name : List.of("a", "b", "c")) {

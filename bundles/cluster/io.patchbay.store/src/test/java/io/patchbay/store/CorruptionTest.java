@@ -6,6 +6,7 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.CorruptRecordException;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * Tests that file corruption never yields a wrong or stale value. For more rounds, pass {@code
  * -Ddamage.rounds=1000} as shown in {@link KillTest}.
  */
+@Tag("slow")
 class CorruptionTest {
     private static final int ROUNDS = Integer.getInteger("damage.rounds", 25);
     private static final int RECORDS = 400;

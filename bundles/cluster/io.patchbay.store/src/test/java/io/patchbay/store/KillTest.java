@@ -3,6 +3,7 @@ package io.patchbay.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
  * mvn -pl bundles/cluster/io.patchbay.store -am -Dtest=KillTest -Dsurefire.failIfNoSpecifiedTests=false \
  *     -Dkill.rounds=200 test</pre>
  */
+@Tag("slow")
 class KillTest {
     private static final int ROUNDS = Integer.getInteger("kill.rounds", 4);
 

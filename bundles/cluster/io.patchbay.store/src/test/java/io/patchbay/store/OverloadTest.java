@@ -9,6 +9,7 @@ import io.patchbay.support.disk.Disk;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void closeGivesUpOnStalledDiskAndQueuedCommitStillCompletes() throws Exception {
         var queued = store.commit(List.of(Change.put("m", "queued", new byte[1])));
         var writer = queued.thenApply(done -> Thread.currentThread()).toCompletableFuture();

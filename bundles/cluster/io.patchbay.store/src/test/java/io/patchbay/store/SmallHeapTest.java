@@ -9,6 +9,7 @@ import io.patchbay.store.file.StoreDirectory;
 import io.patchbay.store.file.StoredRecord;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Map;
 
 /** Runs the store in a process whose heap has no room for a second copy of the records. */
+@Tag("slow")
 class SmallHeapTest {
     private static final int RECORDS = 200;
 

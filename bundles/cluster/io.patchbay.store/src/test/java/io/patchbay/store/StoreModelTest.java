@@ -11,6 +11,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 import java.io.IOException;
@@ -56,6 +57,7 @@ class StoreModelTest {
     }
 
     @Property(tries = 20, seed = "1")
+    @Tag("slow")
     void matchesInMemoryModel(@ForAll("steps") List<Step> steps) throws Exception {
         Path base = Files.createTempDirectory("store");
         Path directory = base.resolve("store");

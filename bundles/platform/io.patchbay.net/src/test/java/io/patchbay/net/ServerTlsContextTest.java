@@ -21,6 +21,7 @@ import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -66,6 +67,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Runs each TLS feature of a listener on both providers, with a JDK client. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "BoringSSL is included only for Linux")
+@Tag("slow")
 class ServerTlsContextTest {
     @TempDir static Path directory;
     private static TestCertificate first;

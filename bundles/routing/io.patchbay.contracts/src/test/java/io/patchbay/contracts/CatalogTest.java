@@ -23,6 +23,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -173,6 +174,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("slow")
     void limitsSchemasThatAreNotValidatedAndCountsEqualOnesOnce() {
         node.load(largeDocument("first", 0.9));
 

@@ -1,5 +1,6 @@
 package io.patchbay.core;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(AcrossNodes.ClusterExtension.class)
+@Tag("slow")
 public @interface AcrossNodes {
     /** The number of nodes. */
     int value() default 3;

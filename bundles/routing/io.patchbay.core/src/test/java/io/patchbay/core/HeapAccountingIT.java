@@ -24,6 +24,7 @@ import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ import java.util.stream.Stream;
  * Fills each field of each message type and meta procedure with expensive values, keeps the work
  * waiting, and compares the growth of the live heap with the bytes that were charged.
  */
+@Tag("load")
 class HeapAccountingIT {
     private static final int SENDERS = 16;
 

@@ -6,6 +6,7 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.spi.cluster.DataHolder.CopyCheck;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.concurrent.Future;
  * bundle, and destroys the disk at the first yes. {@code -Dsimulation.seeds} sets the number of
  * runs.
  */
+@Tag("slow")
 class DiskSafetySimulationTest {
     private static final int STEPS = 150;
 

@@ -9,6 +9,7 @@ import io.patchbay.support.disk.DataCatalog;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
  * and protocol, through new rules, edits, purges, lost disks and dead members. A node can be killed
  * between any two tasks of its loop. {@code -Dsimulation.seeds} sets the number of runs.
  */
+@Tag("slow")
 class LifecycleSimulationTest {
     private static final int STEPS = 120;
     private static final int LOGS = 4;

@@ -8,6 +8,7 @@ import io.patchbay.spi.history.LoggedEvent;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
  * every acknowledged event once and in order, or a gap error. {@code -Dsimulation.seeds} sets the
  * number of runs per scenario.
  */
+@Tag("slow")
 class SimulationTest {
     private static final int STEPS = 1500;
 

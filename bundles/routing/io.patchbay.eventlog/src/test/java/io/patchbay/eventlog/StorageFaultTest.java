@@ -16,6 +16,7 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Damaged, replaced and slow disks, and what readers of one topic among many notice of them. */
+@Tag("slow")
 class StorageFaultTest {
     @TempDir Path root;
     private SimulatedCluster cluster;

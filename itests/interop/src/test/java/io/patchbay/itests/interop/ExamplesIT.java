@@ -18,7 +18,6 @@ class ExamplesIT {
     private static final Path EXAMPLES = Path.of("../../distribution/docs/examples");
 
     @Test
-    @Tag("smoke")
     void javaScriptExampleCallsAndPublishes(InteropFixture fixture) throws Exception {
         String output = run(fixture, Runtimes.node(), "javascript/hello.js");
 
@@ -33,6 +32,7 @@ class ExamplesIT {
     }
 
     @Test
+    @Tag("smoke")
     void javaExampleCalls(InteropFixture fixture) throws Exception {
         Path java = Path.of(System.getProperty("java.home"), "bin/java");
 

@@ -20,6 +20,7 @@ import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+@Tag("slow")
 class RealmLoginAttemptTest {
     private static final String KEY = "ab".repeat(32);
     private static final String REMOTE_ADDRESS = "192.0.2.1";

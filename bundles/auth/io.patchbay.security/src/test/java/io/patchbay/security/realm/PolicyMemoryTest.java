@@ -11,6 +11,7 @@ import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.lang.management.ManagementFactory;
@@ -23,6 +24,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** Tests that sessions and realms do not multiply the records that the quota counts once. */
+@Tag("slow")
 class PolicyMemoryTest {
     private final List<String> names = IntStream.range(0, 2_000).mapToObj(i -> "g" + i).toList();
     private final RealmRecord realm =

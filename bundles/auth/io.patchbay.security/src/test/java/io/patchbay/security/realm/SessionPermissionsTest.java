@@ -29,6 +29,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 import org.jspecify.annotations.Nullable;
@@ -132,6 +133,7 @@ class SessionPermissionsTest {
             boolean ssoEnabled) {}
 
     @Property(tries = 3000, seed = "1")
+    @Tag("slow")
     void permissionsMatchReferenceModel(
             @ForAll("realmModels") RealmModel model,
             @ForAll("clients") Client client,

@@ -17,6 +17,7 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ import java.util.Random;
  * Measures lookup time and heap usage outside the store with many users. Run it with {@code
  * -Dscale.users=1000000} for more users.
  */
+@Tag("slow")
 class UserScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(UserScaleTest.class);
     private static final int USERS = Integer.getInteger("scale.users", 20_000);

@@ -13,6 +13,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ import java.util.stream.IntStream;
 
 /** Tests responses that are each within the size limit, but would together fill the heap. */
 @Timeout(120)
+@Tag("load")
 class FetchMemoryIT {
     private static final int BROKERS = 30;
     private static final int RECORD_BYTES = 500_000;

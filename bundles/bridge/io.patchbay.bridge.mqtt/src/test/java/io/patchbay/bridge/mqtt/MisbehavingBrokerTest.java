@@ -16,6 +16,7 @@ import io.patchbay.testsupport.Timeouts;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** Tests MQTT 5 packets and failures that the real brokers of the other tests do not produce. */
+@Tag("slow")
 class MisbehavingBrokerTest {
     private static final HexFormat HEX = HexFormat.of();
 

@@ -3,6 +3,7 @@ package io.patchbay.bridge.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -276,6 +277,7 @@ class FailoverTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void losesNoEventsUnderRandomFailures(int seed) throws Exception {
         var random = new Random(seed);
         var published = new ArrayList<Long>();

@@ -15,6 +15,7 @@ import io.patchbay.support.disk.Disk;
 import io.patchbay.testsupport.MemoryStore;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
+@Tag("slow")
 class QueueDurabilityTest {
     private static final List<Long> EVENTS = List.of(1L, 2L, 3L, 4L, 5L);
     private static final String SEGMENT = "/0000000000000000.log";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.bridge.failover.SimulatedCluster.Member;
 import io.patchbay.bridge.queue.DeadLetter;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
  * ready. Meanwhile, nodes restart, stay down until their queues are taken over, and fail to start
  * the mapping. A node that is ready too early loses events, and one that waits in vain times out.
  */
+@Tag("slow")
 class QueueLifecycleSimulationTest {
     private static final int REPLACEMENTS = 4;
     private static final int FAULTS_PER_REPLACEMENT = 6;

@@ -6,6 +6,7 @@ import io.patchbay.bridge.failover.SimulatedCluster.Member;
 import io.patchbay.spi.cluster.DataHolder.CopyCheck;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class QueueSafetyTest {
     /** Followers lag, are cut off or lack the bundle, and events become dead letters meanwhile. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void wipingAfterYesLosesNothingThatItCovered(int seed) throws IOException {
         var random = new Random(seed);
         repairAll();

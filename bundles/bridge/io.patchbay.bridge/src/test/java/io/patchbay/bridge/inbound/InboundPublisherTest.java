@@ -35,6 +35,7 @@ import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.ValueReader;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -366,6 +367,7 @@ class InboundPublisherTest {
     }
 
     @Test
+    @Tag("slow")
     void publishesNothingAfterSettling() throws Exception {
         open(CALL);
         accept("true");

@@ -8,10 +8,12 @@ import io.patchbay.store.replication.InProcessCluster.Member;
 import io.patchbay.store.replication.replica.DisseminationSettings;
 import io.patchbay.store.replication.replica.ReplicaCounters;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
+@Tag("slow")
 class GossipReplicationTest {
     @Test
     void convergesWithoutDirectPushAndAntiEntropy() throws Exception {

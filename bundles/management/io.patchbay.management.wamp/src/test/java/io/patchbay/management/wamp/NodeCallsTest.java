@@ -30,6 +30,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +210,7 @@ class NodeCallsTest {
     }
 
     @Test
+    @Tag("slow")
     void namesNodeThatHangs() {
         channel.other().freeze();
 

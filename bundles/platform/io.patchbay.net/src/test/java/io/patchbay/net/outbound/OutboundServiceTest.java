@@ -26,6 +26,7 @@ import io.patchbay.testsupport.TestPeer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -200,6 +201,7 @@ class OutboundServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void reloadsCertificateAndKeepsItIfTheReplacementIsInvalid() throws Exception {
         var authority = TestCertificate.create(base, "authority");
         TestCertificate first = authority.issue(base, "first");
@@ -231,6 +233,7 @@ class OutboundServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsExpiryUntilClientIsClosed() {
         TestCertificate.validFrom(base, "due", Instant.now().minus(Duration.ofDays(29)));
         OutboundClient client = open(files("server", "due"));
@@ -243,6 +246,7 @@ class OutboundServiceTest {
     }
 
     @Test
+    @Tag("slow")
     void reloadsSecretsAndKeepsThemIfTheReplacementIsInvalid() throws Exception {
         Path secret = base.resolve("etc/secrets/token");
         TestPeer peer = own(TestPeer.http());

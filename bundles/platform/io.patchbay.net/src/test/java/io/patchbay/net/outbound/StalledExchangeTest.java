@@ -19,6 +19,7 @@ import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
 /** Stalls each side of an exchange at each stage, and checks which side is blamed. */
+@Tag("slow")
 class StalledExchangeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final String HEAD = "HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n";

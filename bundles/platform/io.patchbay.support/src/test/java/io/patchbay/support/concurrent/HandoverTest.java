@@ -2,6 +2,7 @@ package io.patchbay.support.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -33,6 +34,7 @@ class HandoverTest {
     }
 
     @Test
+    @Tag("slow")
     void failsWithoutProgressOrAnswer() {
         assertThat(
                         Handover.await(

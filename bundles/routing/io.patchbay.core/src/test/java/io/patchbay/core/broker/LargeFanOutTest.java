@@ -15,6 +15,7 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Events that an event loop delivers in batches, because they have many subscribers. */
+@Tag("slow")
 class LargeFanOutTest {
     private static final String TOPIC = "news";
 

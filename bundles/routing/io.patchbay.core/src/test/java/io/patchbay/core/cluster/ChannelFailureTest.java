@@ -11,6 +11,7 @@ import io.patchbay.wamp.Payload;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ class ChannelFailureTest {
     private static final String TOPIC = "com.example.topic";
 
     @Property(tries = 40, seed = "1")
+    @Tag("slow")
     void completesEachCallOnceWithoutReorderingOrDuplicates(@ForAll long seed) {
         try (var nodes = new InMemoryCluster(3)) {
             new Simulation(nodes, new Random(seed)).run();

@@ -19,6 +19,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.lang.ref.WeakReference;
@@ -602,6 +603,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void splitsLargeSnapshotIntoFramesWithinSizeLimit() {
         nodes.disconnectAll();
         String key = "\u20ac".repeat(250);

@@ -20,6 +20,7 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Tests {@code wamp.presence.*} with the real service, on three nodes. */
+@Tag("slow")
 class PresenceTest {
     private static final String ENTER = "wamp.presence.enter";
     private static final String LEAVE = "wamp.presence.leave";

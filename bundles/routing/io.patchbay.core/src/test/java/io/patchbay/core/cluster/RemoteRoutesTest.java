@@ -16,6 +16,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tests what the first node knows about the routes of the others, and what that costs it. */
+@Tag("slow")
 class RemoteRoutesTest {
     private static final String URI = "com.example.device";
 

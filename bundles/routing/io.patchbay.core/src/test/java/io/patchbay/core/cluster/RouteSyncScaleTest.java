@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Uri;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,7 @@ import java.time.Duration;
  * Measures the initial route sync from four peers. See {@code bench/README.md} for running it at a
  * larger scale.
  */
+@Tag("slow")
 class RouteSyncScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(RouteSyncScaleTest.class);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();

@@ -22,6 +22,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -299,6 +300,7 @@ class LoginAttackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"all", "joe", "kim", "other"})
+    @Tag("slow")
     void negotiatesAlikeForAllUsers(String allowed) {
         for (String restricted : METHODS) {
             // A source for trust would admit the client.

@@ -21,6 +21,7 @@ import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -44,6 +45,7 @@ import java.util.stream.IntStream;
  * call gets exactly one response, nothing leaks, and concurrency-limited callees receive each
  * caller's calls in order.
  */
+@Tag("slow")
 class CallSoakTest {
     private static final int CALLS = Integer.getInteger("patchbay.soak.calls", 100_000);
     private static final int LOOPS = 3;

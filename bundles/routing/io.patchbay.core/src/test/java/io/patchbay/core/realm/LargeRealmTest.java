@@ -17,6 +17,7 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tests that operations on all sessions of a realm leave the event loops time for I/O. */
+@Tag("slow")
 class LargeRealmTest {
     private static final int SESSIONS = BATCH_SIZE + 10;
 

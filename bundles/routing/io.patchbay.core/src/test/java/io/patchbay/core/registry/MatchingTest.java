@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.From;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,7 @@ class MatchingTest {
     }
 
     @Property(tries = 100, seed = "1")
+    @Tag("slow")
     void matchesSameEntriesAsLinearSearch(
             @ForAll List<@From("steps") Step> steps, @ForAll List<@From("uris") String> uris) {
         var registry = new UriRegistry<Pattern>(Uri.of("realm1"));

@@ -27,6 +27,7 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  * and the bridges use in-process sessions and taps; {@code SdkIT} covers them and the event history
  * in a running router.
  */
+@Tag("slow")
 class InterceptionTest {
     private static final String NAME = "app.checked";
     private static final Uri URI = Uri.of(NAME);

@@ -19,6 +19,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  * Shows for every option that the router reads that it works across a relay or is refused. Each
  * case runs in both directions, between single nodes and between clusters.
  */
+@Tag("slow")
 class RelayOptionsTest {
     private static final String URI = "com.example.a";
     private static final List<Object> ROUTES = List.of(route("com.example.", "prefix", "both"));

@@ -12,6 +12,7 @@ import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -240,6 +241,7 @@ class Http2ConnectionHandlerTest {
         "trailers without the end, 4, 1, 4, 0001610162",
         "pseudo-header in trailers, 4, 1, 5, 82",
     })
+    @Tag("slow")
     void closesConnectionAfterManyResets(
             String name, int requestFlags, int type, int flags, String payload) throws Exception {
         try (var plain = new ListenerFixture("idle.timeout", "10m");

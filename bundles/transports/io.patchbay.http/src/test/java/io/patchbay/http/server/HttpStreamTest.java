@@ -11,6 +11,7 @@ import io.patchbay.api.http.RequestHandling;
 import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +73,7 @@ class HttpStreamTest {
     }
 
     @Test
+    @Tag("slow")
     void appliesBackPressureWhenClientDoesNotRead() throws IOException {
         var body = new BodyWriter(CHUNK_BYTES);
         fixture.mount("/s", request -> completed(HttpResponse.streamed(200, body)));
@@ -403,6 +405,7 @@ class HttpStreamTest {
     /** Each client has a connection of its own, as browsers do, and does not read its download. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void refusesDownloadsBeforeTheirConnectionsFillTheBudget(boolean isHttp2) throws IOException {
 
         var clients = new ArrayList<RawHttpClient>();

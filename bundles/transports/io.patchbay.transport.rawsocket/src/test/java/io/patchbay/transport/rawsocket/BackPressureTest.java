@@ -17,6 +17,7 @@ import io.patchbay.testkit.StubSerializer;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests back-pressure and timeouts with slow or unresponsive peers. */
+@Tag("slow")
 class BackPressureTest {
     private static final int PING = 1 << 24;
     private static final int PONG = 2 << 24;

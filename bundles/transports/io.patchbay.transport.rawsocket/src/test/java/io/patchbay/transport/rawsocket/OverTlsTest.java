@@ -9,6 +9,7 @@ import io.patchbay.testsupport.TestCertificate;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 
 /** Runs the transport contract over TLS, plus TLS-specific tests. */
+@Tag("slow")
 class OverTlsTest extends RawSocketTransportTest {
     @TempDir static Path directory;
     private static TestCertificate server;

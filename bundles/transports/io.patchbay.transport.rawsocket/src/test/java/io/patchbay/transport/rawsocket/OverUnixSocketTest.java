@@ -2,6 +2,7 @@ package io.patchbay.transport.rawsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /** Runs the transport contract over a Unix domain socket, plus tests of the socket file. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("slow")
 class OverUnixSocketTest extends RawSocketTransportTest {
     @TempDir Path directory;
     private int serverCount;

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.testkit.RecordingConnectionHandler;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -286,6 +287,7 @@ class FramingTest extends WsTest {
     }
 
     @Test
+    @Tag("slow")
     void doesNotPreallocateDeclaredLength() throws IOException {
         // Preallocating 16 MiB for each of 1,000 connections would exhaust the heap.
         var clients = new WsClient[1_000];

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.testsupport.TestCertificate;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLSocket;
 
 /** Runs the transport contract over TLS, plus TLS-specific tests. */
+@Tag("slow")
 class OverTlsTest extends WebSocketTransportTest {
     @TempDir static Path directory;
     private static TestCertificate server;

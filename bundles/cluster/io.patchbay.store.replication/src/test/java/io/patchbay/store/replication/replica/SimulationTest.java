@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.store.replication.replica.Simulation.Fault;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,12 +14,13 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.LongStream;
 
 /** Tests that replicas converge to the expected state under random faults without losing writes. */
+@Tag("slow")
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("simulation.seeds", 200);
-    private static final long FIRST_SEED = Long.getLong("simulation.first", 1);
+    private static final long SEEDS = Long.getLong("replication.simulation.seeds", 200);
+    private static final long FIRST_SEED = Long.getLong("replication.simulation.first", 1);
 
     /** The number of replicas per simulation; 0 derives it from the seed. */
-    private static final int REPLICAS = Integer.getInteger("simulation.replicas", 0);
+    private static final int REPLICAS = Integer.getInteger("replication.simulation.replicas", 0);
 
     @Test
     void convergesUnderRandomFaults() {
@@ -82,7 +84,7 @@ class SimulationTest {
             scenario.accept(new Simulation(seed, size, fault), 40 + (int) (seed % 60));
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
-                    "seed %d: replay it with -Dsimulation.first=%d -Dsimulation.seeds=1"
+                    "seed %d: replay it with -Dreplication.simulation.first=%d -Dreplication.simulation.seeds=1"
                             .formatted(seed, seed),
                     e);
         }

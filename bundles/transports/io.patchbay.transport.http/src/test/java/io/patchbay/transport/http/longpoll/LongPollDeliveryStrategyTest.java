@@ -29,6 +29,7 @@ import io.patchbay.testsupport.StubSharedMessage;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -340,6 +341,7 @@ class LongPollDeliveryStrategyTest {
     }
 
     @Test
+    @Tag("slow")
     void rejectsOversizedMessageBeforeDelivery() throws Exception {
         restart("message.limit", "1000B");
         try (LongPollClient client = connect("wamp.2.json")) {
