@@ -37,10 +37,13 @@
          The routers that they start do verify bytecode. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
+    <!-- Ends a test that hangs. Tests wait for single conditions with io.patchbay.testsupport.Timeouts. -->
     <test.timeout>10m</test.timeout>
-    <!-- JUnit tags that select the integration tests: "smoke" runs in every build, "extended" only on request. -->
+    <!-- JUnit tags that select the unit and the integration tests; itests/README.md describes the stages. -->
+    <unit.groups/>
+    <unit.excludedGroups>slow</unit.excludedGroups>
     <it.groups>smoke</it.groups>
-    <it.excludedGroups>extended</it.excludedGroups>
+    <it.excludedGroups>load,extended</it.excludedGroups>
     <!-- Tests record missing prerequisites in this file, one per build; itests/summary prints it. -->
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <skip.report>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</skip.report>
@@ -318,6 +321,8 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <groups>${unit.groups}</groups>
+            <excludedGroups>${unit.excludedGroups}</excludedGroups>
             <!-- Late evaluation: the coverage agent sets argLine when it is enabled. -->
             <argLine>@{argLine} ${test.jvm.short} ${test.jvm.options}</argLine>
             <systemPropertyVariables>
@@ -343,8 +348,8 @@
               <patchbay.skip.report>${skip.report}</patchbay.skip.report>
             </systemPropertyVariables>
             <environmentVariables>
-              <!-- For routers that tests start and then kill before they can clean up. -->
-              <JAVA_OPTS>-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${project.build.directory}</JAVA_OPTS>
+              <!-- For the routers that tests start. -->
+              <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
             </environmentVariables>
           </configuration>
         </plugin>
@@ -440,10 +445,60 @@
     </profile>
 
     <profile>
-      <!-- Runs all integration tests except the extended ones. -->
+      <!-- Adds the slow unit tests and the functional integration tests. -->
       <id>it</id>
       <properties>
+        <unit.excludedGroups/>
         <it.groups/>
+      </properties>
+    </profile>
+
+    <profile>
+      <!-- Runs the load and memory tests, one class at a time. Add -T1, so that no other module runs beside them. -->
+      <id>load</id>
+      <properties>
+        <it.groups>load</it.groups>
+        <it.excludedGroups>extended</it.excludedGroups>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
+                  <!-- With the machine to itself, a router that takes longer to respond is stalled by the load. -->
+                  <client.timeout.ms>10000</client.timeout.ms>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
+    <profile>
+      <!-- Runs the tests that no stage of CI includes, except the benchmarks. -->
+      <id>extended</id>
+      <properties>
+        <it.groups>extended</it.groups>
+        <it.excludedGroups>benchmark</it.excludedGroups>
+        <test.timeout>2h</test.timeout>
+      </properties>
+    </profile>
+
+    <profile>
+      <!-- A unit test that is selected by name runs regardless of its tags. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.excludedGroups/>
       </properties>
     </profile>
 
@@ -462,15 +517,30 @@
     </profile>
 
     <profile>
-      <!-- The checks that `verify` runs in addition to compilation and tests. -Dquick skips them. -->
+      <!-- The static checks: format, Checkstyle, compiler warnings, Error Prone and NullAway. -->
       <id>checks</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
       <build>
         <plugins>
+          <plugin>
+            <!-- The analysis is part of the compilation, which Maven would skip after a build without it. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>force-compilation</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${project.build.outputDirectory}</directory></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
@@ -478,7 +548,7 @@
             <executions>
               <execution>
                 <id>formatter</id>
-                <phase>verify</phase>
+                <phase>validate</phase>
                 <goals>
                   <goal>copy</goal>
                 </goals>
@@ -505,7 +575,7 @@
             <executions>
               <execution>
                 <id>format</id>
-                <phase>verify</phase>
+                <phase>validate</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
@@ -544,7 +614,7 @@
             </configuration>
             <executions>
               <execution>
-                <phase>verify</phase>
+                <phase>validate</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
@@ -605,6 +675,9 @@
     <profile>
       <!-- Writes a coverage report to each module's target/site/jacoco. -->
       <id>coverage</id>
+      <properties>
+        <unit.excludedGroups/>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -41,7 +41,7 @@ final class Format {
         unformatted.forEach(
                 file -> System.out.println((apply ? "formatted " : "unformatted ") + file));
         if (!apply && !unformatted.isEmpty()) {
-            System.out.println("Run: mvn -N verify -Dformat=apply");
+            System.out.println("Run: mvn -N -Pchecks validate -Dformat=apply");
             System.exit(1);
         }
     }

@@ -141,6 +141,7 @@ Import-Package: ${compile-time},*
           <argLine>@{argLine} ${test.jvm.short} ${test.jvm.options}</argLine>
           <systemPropertyVariables>
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+            <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
           </systemPropertyVariables>
         </configuration>
         <executions>

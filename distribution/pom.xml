@@ -17,6 +17,8 @@
   <properties>
     <!-- Whether to rewrite outdated reference pages instead of failing the build. -->
     <samples.update>false</samples.update>
+    <!-- Skips the class caches. They shorten each start of a router, but take as long to record as many starts. -->
+    <prepare.skip>false</prepare.skip>
   </properties>
 
   <dependencies>
@@ -236,6 +238,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${prepare.skip}</skip>
               <executable>${project.build.directory}/patchbay-${project.version}/bin/patchbay</executable>
               <arguments>
                 <argument>prepare</argument>

@@ -18,7 +18,7 @@
     <!-- Tests only: there is nothing to install. -->
     <maven.install.skip>true</maven.install.skip>
     <!-- The tag of Jazzer's @FuzzTest -->
-    <excludedGroups>jazzer</excludedGroups>
+    <unit.excludedGroups>jazzer</unit.excludedGroups>
   </properties>
 
   <dependencies>
@@ -55,8 +55,8 @@
       <!-- Runs each target with Jazzer for five minutes. -->
       <id>fuzz</id>
       <properties>
-        <groups>jazzer</groups>
-        <excludedGroups/>
+        <unit.groups>jazzer</unit.groups>
+        <unit.excludedGroups/>
         <test.jvm.short>-XX:+UseSerialGC -XX:+EnableDynamicAgentLoading</test.jvm.short>
         <test.jvm.options>-Xmx256m</test.jvm.options>
       </properties>

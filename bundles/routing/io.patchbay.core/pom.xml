@@ -17,6 +17,8 @@
   <properties>
     <!-- HeapAccountingIT needs a full collection to leave no dead objects behind. -->
     <test.jvm.options>-Xmx768m -XX:MarkSweepDeadRatio=0</test.jvm.options>
+    <!-- The distribution waits for these tests, when few other modules are left to use the second core. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

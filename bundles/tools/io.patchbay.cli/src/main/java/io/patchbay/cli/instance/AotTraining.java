@@ -45,7 +45,7 @@ public final class AotTraining {
                         "prepare",
                         "Speed up the router's startup and the command line with class caches in lib/.")
                 .details(
-                        "The build and the container image include this step. Otherwise the router writes a less effective cache when it first stops. Run it again after upgrading Java or Patchbay.")
+                        "The container image includes this step. Otherwise the router writes a less effective cache when it first stops. Run it again after upgrading Java or Patchbay.")
                 .runs(AotTraining::prepare);
     }
 
