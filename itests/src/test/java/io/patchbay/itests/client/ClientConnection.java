@@ -26,7 +26,9 @@ public interface ClientConnection extends Closeable {
     /** Returns whether input is available for {@link #receive}, possibly only part of a message. */
     boolean ready() throws IOException;
 
-    /** The socket timeout. */
-    /** The read timeout. The load profile shortens it, to check that a router stays responsive. */
+    /**
+     * The read timeout. It is shorter where tests have the machine to themselves, to check that a
+     * router stays responsive.
+     */
     int TIMEOUT_MS = Integer.getInteger("client.timeout.ms", Timeouts.WAIT_MILLIS);
 }

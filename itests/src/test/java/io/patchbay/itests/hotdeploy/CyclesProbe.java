@@ -106,6 +106,11 @@ public final class CyclesProbe {
     }
 
     /** Asserts that the class loaders of replaced plug-ins are collected. Call after all cycles. */
+    /** Covers whatever the selected tests have removed, which may be nothing. */
+    public void assertRemovedBundlesAreCollected(BundleContext context) {
+        new Plugins(context).awaitLoadersCollected();
+    }
+
     public void assertNoClassLoaderLeak(BundleContext context) {
         assertThat(Plugins.removedCount()).isPositive().isGreaterThanOrEqualTo(cycle);
         new Plugins(context).awaitLoadersCollected();

@@ -55,9 +55,11 @@ class HotDeployIT {
     }
 
     @AfterAll
-    static void stop() {
-        if (framework != null) {
-            framework.close();
+    static void assertNoClassLoaderLeakAndStop() {
+        try (ExamFramework running = framework) {
+            if (running != null) {
+                running.call("assertRemovedBundlesAreCollected");
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -403,6 +404,7 @@ class HttpProtocolTest {
     }
 
     @Test
+    @Timeout(30) // without the setting, the default would have the same effect later
     void closesIdleConnections() throws IOException {
         configure("idle.timeout", "100ms");
         fixture.mountEcho("/echo");
@@ -416,6 +418,7 @@ class HttpProtocolTest {
     }
 
     @Test
+    @Timeout(30) // without the setting, the default would have the same effect later
     void respondsWith503WhenRouteTimesOut() throws Exception {
         configure("response.timeout", "100ms");
         var promise = new CompletableFuture<HttpResponse>();

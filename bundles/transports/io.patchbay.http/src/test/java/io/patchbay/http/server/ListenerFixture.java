@@ -51,6 +51,9 @@ public final class ListenerFixture implements AutoCloseable {
         properties.put("patchbay.config.file", "file:/etc/io.patchbay.http-public.cfg");
         properties.put("host", "127.0.0.1");
         properties.put("port", "0");
+        // A default timeout must not close a connection that a test expects the server to close.
+        properties.putAll(
+                Map.of("request.timeout", "1h", "response.timeout", "1h", "idle.timeout", "1h"));
         for (int i = 0; i < settings.length; i += 2) {
             properties.put((String) settings[i], settings[i + 1]);
         }

@@ -9,6 +9,7 @@ import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -174,6 +175,7 @@ class FramingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 9})
+    @Timeout(30) // without the setting, the default would have the same effect later
     void timesOutIncompleteFrame(int octets) throws IOException {
         restart("frame.timeout", "50ms");
         try (RawClient client = RawClient.connectAndHandshake(server.address())) {

@@ -57,6 +57,8 @@ final class RawSocketTestServer implements AutoCloseable {
         var properties = new HashMap<String, Object>();
         properties.put("host", "127.0.0.1");
         properties.put("port", "0");
+        // A default timeout must not close a connection that a test expects the server to close.
+        properties.putAll(Map.of("handshake.timeout", "1h", "frame.timeout", "1h"));
         properties.put(
                 "patchbay.config.file", "file:/etc/io.patchbay.transport.rawsocket-test.cfg");
         properties.putAll(pairs(settings));

@@ -17,6 +17,7 @@ import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -308,6 +309,7 @@ class FramingTest extends WsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"81", "81ff", "818500000000616263", "0183000000006162"})
+    @Timeout(30) // without the setting, the default would have the same effect later
     void timesOutIncompleteMessage(String partialFrame) throws IOException {
         configure("frame.timeout", "100ms");
         try (WsClient client = connect("json")) {
@@ -319,6 +321,7 @@ class FramingTest extends WsTest {
     }
 
     @Test
+    @Timeout(30) // without the setting, the default would have the same effect later
     void pingsDoNotResetFrameTimeout() throws Exception {
         configure("frame.timeout", "100ms");
         try (WsClient client = connect("json")) {

@@ -35,6 +35,9 @@ final class WebSocketTestServer implements AutoCloseable {
         http.put("host", "127.0.0.1");
         http.put("port", "0");
         properties.put("patchbay.config.file", "file:/etc/io.patchbay.transport.websocket.cfg");
+        // A default timeout must not close a connection that a test expects the server to close.
+        http.putAll(Map.of("request.timeout", "1h", "idle.timeout", "1h"));
+        properties.putAll(Map.of("frame.timeout", "1h", "ping.interval", "1h"));
         pairs(settings)
                 .forEach(
                         (key, value) -> {

@@ -185,7 +185,7 @@ class ForwardActionTest {
             health.retain(Set.of("http://up"));
             body.close();
 
-            forward(status, true, 60_000).join();
+            forward(status, true, 3_600_000).join();
 
             assertThat(health.status("http://up")).containsEntry("state", state);
         }
@@ -193,11 +193,11 @@ class ForwardActionTest {
 
     @Test
     void chargesDownloadForItsTlsConnection() {
-        forward(200, false, 60_000).join();
+        forward(200, false, 3_600_000).join();
         assertThat(client.reservedBytes).isZero();
 
         fields.put("host", "https://up");
-        forward(200, false, 60_000).join();
+        forward(200, false, 3_600_000).join();
         assertThat(client.reservedBytes).isPositive();
     }
 
@@ -206,7 +206,7 @@ class ForwardActionTest {
         target = new TargetUri("https", "api.example", 8443, "/", "");
         fields.put("preserve_host", true);
 
-        var result = (ActionResult.DirectResponse) forward(301, false, 60_000).join();
+        var result = (ActionResult.DirectResponse) forward(301, false, 3_600_000).join();
 
         assertThat(sent.getFirst().headers()).containsEntry("host", List.of("api.example:8443"));
         assertThat(result.response().headers())
@@ -224,7 +224,7 @@ class ForwardActionTest {
 
     @Test
     void cancelsUpstreamBodyOnClientDisconnect() throws Exception {
-        CompletableFuture<ActionResult> result = forward(200, true, 60_000);
+        CompletableFuture<ActionResult> result = forward(200, true, 3_600_000);
         await().until(body::hasSubscribers);
 
         client.abort();
@@ -236,8 +236,8 @@ class ForwardActionTest {
 
     @Test
     void dropsClientRepresentationHeadersOnlyWithResponseTemplate() {
-        forward(200, true, 60_000);
-        forward(200, false, 60_000);
+        forward(200, true, 3_600_000);
+        forward(200, false, 3_600_000);
 
         assertThat(sent.getFirst().headers())
                 .containsKeys("accept", "if-match", "range")
@@ -250,7 +250,7 @@ class ForwardActionTest {
     void forwardsThePortThatTheClientAddressed(int port, String host) {
         target = new TargetUri("http", "localhost", port, "/", "");
 
-        forward(200, false, 60_000);
+        forward(200, false, 3_600_000);
 
         assertThat(sent.getFirst().headers())
                 .containsEntry("x-forwarded-host", List.of(host))
@@ -261,7 +261,7 @@ class ForwardActionTest {
     @ValueSource(ints = {199, 600, 700})
     void returns502ForInvalidUpstreamStatus(int status) throws Exception {
         ActionResult result =
-                forward(status, false, 60_000).get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+                forward(status, false, 3_600_000).get(Timeouts.WAIT_MILLIS, TimeUnit.MILLISECONDS);
 
         assertThat(((ActionResult.Failed) result).error()).containsEntry("status_code", 502L);
         await().until(() -> !body.hasSubscribers());
