@@ -39,6 +39,8 @@
     <test.jvm.options>-Xmx768m</test.jvm.options>
     <!-- Ends a test that hangs. Tests wait for single conditions with io.patchbay.testsupport.Timeouts. -->
     <test.timeout>10m</test.timeout>
+    <!-- In seconds, for a test that ignores its interruption. 0 means no limit. -->
+    <test.jvm.timeout>3600</test.jvm.timeout>
     <!-- JUnit tags that select the unit and the integration tests; itests/README.md describes the stages. -->
     <unit.groups/>
     <unit.excludedGroups>slow</unit.excludedGroups>
@@ -321,6 +323,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <forkedProcessTimeoutInSeconds>${test.jvm.timeout}</forkedProcessTimeoutInSeconds>
             <groups>${unit.groups}</groups>
             <excludedGroups>${unit.excludedGroups}</excludedGroups>
             <!-- Late evaluation: the coverage agent sets argLine when it is enabled. -->
@@ -340,6 +343,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <forkedProcessTimeoutInSeconds>${test.jvm.timeout}</forkedProcessTimeoutInSeconds>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excludedGroups}</excludedGroups>
             <argLine>${test.jvm.short}</argLine>
@@ -486,6 +490,7 @@
         <it.groups>extended</it.groups>
         <it.excludedGroups>benchmark</it.excludedGroups>
         <test.timeout>2h</test.timeout>
+        <test.jvm.timeout>0</test.jvm.timeout>
       </properties>
     </profile>
 

@@ -79,7 +79,7 @@ maven() {
     shift
     command -v mvn >/dev/null ||
         die 'Building Patchbay needs Maven 3.8 or later.' 'Install it from https://maven.apache.org or as the package maven.'
-    mkdir -p target || exit
+    mkdir -p target && remove_stale_output || exit
     echo "Building with JDK $(jdk_version "$JAVA_HOME"); the complete output is in $log"
     # A POSIX pipeline returns the status of its last command, so Maven's is passed through descriptor 3.
     { outcome=$({ { mvn -B "$@" 2>&1 3>&- 4>&- && echo success >&3; } | tee "$log" | filter_output >&4; } 3>&1); } 4>&1
@@ -107,20 +107,34 @@ maven_test() {
     count_tests "$1" && return $status
 }
 
-# Prints a checksum of the names and contents of all files below the given paths, except tests and build output.
-checksum() {
+# Prints the checksum, size and name of each file below the given paths, except tests and build output.
+list_files() {
     find "$@" \( -name target -o -name node_modules -o -path '*/src/test' -o -name '*.aot' -o -name '*.jsa' \) -prune \
-        -o -type f -exec cksum {} + 2>/dev/null | LC_ALL=C sort | cksum
+        -o -type f -exec cksum {} + 2>/dev/null | LC_ALL=C sort
 }
 
-# Prints a checksum of everything from which the distribution is built.
-source_checksum() {
-    checksum pom.xml .mvn bundles distribution features sdk
+# Lists everything from which the distribution is built.
+list_sources() {
+    list_files pom.xml .mvn bundles distribution features sdk CHANGELOG.md LICENSE SECURITY.md
 }
 
-# Prints the source checksum $1 with a checksum of the distribution, which another Maven command may have replaced.
+# Maven never deletes its copy of a removed resource or library, so a build starts afresh once a source is gone or a
+# POM has changed. Unlike "mvn clean", this keeps the configuration, plug-ins and data of the router.
+remove_stale_output() {
+    list_sources | sed '/pom\.xml$/!s/^[0-9]* [0-9]* //' | LC_ALL=C sort >target/sources.new
+    if [ -f target/sources ] && [ -n "$(LC_ALL=C comm -23 target/sources target/sources.new)" ]; then
+        rm -rf bundles/*/*/target/classes
+        for directory in connectors docs features lib sdk system; do
+            rm -rf "${DISTRIBUTION:?}/$directory"
+        done
+    fi
+    mv target/sources.new target/sources
+}
+
+# Prints the source checksum $1 and the files of the distribution, which another Maven command may have replaced.
 build_state() {
-    echo "$1 $(checksum "$DISTRIBUTION/bin" "$DISTRIBUTION/connectors" "$DISTRIBUTION/features" "$DISTRIBUTION/lib" "$DISTRIBUTION/system")"
+    echo "$1"
+    list_files "$DISTRIBUTION/bin" "$DISTRIBUTION/connectors" "$DISTRIBUTION/features" "$DISTRIBUTION/lib" "$DISTRIBUTION/system"
 }
 
 # Records that the distribution was built from the sources with the checksum $1.

@@ -94,7 +94,7 @@ start_process() { # NAME PATTERN COMMAND...
 # Creates the base directory $work_dir/NAME with the distribution's default configuration.
 create_base() { # NAME DISTRIBUTION
     mkdir "$work_dir/$1"
-    cp -R "$2/etc" "$2/deploy" "$work_dir/$1"
+    cp -R "$2/sdk/etc" "$2/deploy" "$work_dir/$1"
 }
 
 # Starts a router in a base directory. Listeners use ephemeral ports unless the variables set them.

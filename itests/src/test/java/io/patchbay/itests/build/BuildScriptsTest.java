@@ -61,6 +61,29 @@ class BuildScriptsTest {
     }
 
     @Test
+    void removesOutputOfDeletedSourcesButKeepsTheRoutersFiles() throws Exception {
+        execute("run");
+        List<Path> output =
+                List.of(
+                        write("bundles/a/b/target/classes/old", ""),
+                        write(HOME + "lib/old.jar", ""));
+        List<Path> kept =
+                List.of(
+                        write(HOME + "etc/a.cfg", ""),
+                        write(HOME + "data/a", ""),
+                        write(HOME + "deploy/a.jar", ""));
+
+        write(SOURCE, "class B {}");
+        execute("run");
+        assertThat(output).allMatch(Files::exists);
+
+        Files.delete(root.resolve(SOURCE));
+        execute("run");
+        assertThat(output).noneMatch(Files::exists);
+        assertThat(kept).allMatch(Files::exists);
+    }
+
+    @Test
     void runNeverStartsTheResultOfAFailedBuild() throws Exception {
         scriptMaven(1, "[ERROR] A.java:[1,1] cannot find symbol\n");
 
