@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  * Initially, tenant A owns the SSO user ann, and tenant B owns bob and links to the deleted SSO
  * user gone.
  */
+@Tag("slow")
 class TenantIsolationTest {
     private static final Uri SSO = Uri.of("sso");
     private static final Uri PROTOTYPE = Uri.of("base");
@@ -131,7 +132,6 @@ class TenantIsolationTest {
     }
 
     @Property(tries = 10, seed = "1")
-    @Tag("slow")
     void tenantDoesNotAffectOtherRealms(@ForAll("steps") List<Step> steps) {
         try (var node = new SecurityHarness(REALMS)) {
             var world = new World(node);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.SeedList;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class SeedListTest {
     }
 
     @Test
+    @Tag("slow")
     void discoversNodesThroughSrvRecordAndUpdatedFile() throws Exception {
         Path file = Files.createFile(directory.resolve("seeds"));
         try (var a = new ClusterNodeFixture(directory, "a");

@@ -16,6 +16,7 @@ import io.patchbay.support.health.ProblemKind;
 import io.patchbay.testsupport.Ports;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +151,7 @@ class SocketListenerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"auto", "nio"})
+    @Tag("slow")
     void releasesPortOnStop(String transport) throws IOException {
         int port = Ports.reserve();
         var ownLoops = new EventLoops(Map.of("io.transport", transport));

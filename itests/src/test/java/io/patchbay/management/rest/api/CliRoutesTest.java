@@ -14,6 +14,7 @@ import io.patchbay.cli.command.Terminal;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +37,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Checks that each admin command sends only requests that a declared route accepts. */
+@Tag("slow")
 class CliRoutesTest {
     private static final Pattern ARGUMENT = Pattern.compile("'([^']*)'|\\S+");
     private static final String GROUPS =

@@ -18,6 +18,7 @@ import io.patchbay.wamp.Uri;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
@@ -866,6 +867,7 @@ class OperationExecutorTest {
     }
 
     @Test
+    @Tag("slow")
     void losesNoConcurrentUpdates() {
         var stages = new ArrayList<CompletionStage<?>>();
         IntStream.range(0, 100)

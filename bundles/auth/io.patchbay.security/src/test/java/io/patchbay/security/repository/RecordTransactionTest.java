@@ -7,6 +7,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -42,6 +43,7 @@ class RecordTransactionTest {
     /** An operation such as {@code source.delete} lists and writes records once per given name. */
     @Test
     @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
+    @Tag("slow")
     void alternatesListingsAndWritesInLinearTime() {
         for (int i = 0; i < 200_000; i++) {
             transaction.revoke(RecordId.alias(REALM, "user" + i));

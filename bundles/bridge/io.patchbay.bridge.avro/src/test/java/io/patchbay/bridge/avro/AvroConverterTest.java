@@ -16,6 +16,7 @@ import io.patchbay.json.Json;
 import io.patchbay.net.outbound.OutboundService;
 import io.patchbay.wamp.format.DecodeBudget;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,7 @@ class AvroConverterTest {
     }
 
     @Test
+    @Tag("slow")
     void limitsBacktrackingInNestedUnions() throws Exception {
         Converter converter =
                 converter(

@@ -19,6 +19,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,6 +35,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /** Runs the {@link DeliverySimulation} with two shards that call a procedure. */
+@Tag("slow")
 class InboundSimulationTest {
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("simulation.seeds", 4));

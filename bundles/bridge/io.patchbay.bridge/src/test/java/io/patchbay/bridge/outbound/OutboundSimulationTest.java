@@ -19,6 +19,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -35,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs the {@link DeliverySimulation} with a dispatcher and its queue on disk. */
+@Tag("slow")
 class OutboundSimulationTest {
     static Stream<Arguments> runs() {
         return IntStream.range(0, Integer.getInteger("simulation.seeds", 4))

@@ -22,6 +22,7 @@ import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,6 +169,7 @@ class HttpServiceInvokerTest {
     }
 
     @Test
+    @Tag("slow")
     void showsServerErrorUntilTheNextSuccess() {
         CallHandler procedure = procedure(Map.of());
         response = "HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n";
@@ -189,6 +191,7 @@ class HttpServiceInvokerTest {
     }
 
     @Test
+    @Tag("slow")
     void timesOutStalledResponse() throws InterruptedException {
         CallHandler procedure = procedure(Map.of("timeout", "3s", "pool", Map.of("size", 1)));
         response = STALLED_RESPONSE;
@@ -367,6 +370,7 @@ class HttpServiceInvokerTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesFieldsWhoseNameIsRepeatedTooOften() {
         CallHandler procedure = procedure(Map.of());
         Map<String, Object> fields = Map.of("n".repeat(1 << 20), Collections.nCopies(10_000, 1L));

@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Tests the defenses against password guessing and user enumeration with the real methods. */
+@Tag("slow")
 class LoginAttackTest {
     private static final List<String> METHODS =
             List.of("password", "wampcra", "wamp-scram", "ticket", "cryptosign", "trust", "tls");
@@ -300,7 +301,6 @@ class LoginAttackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"all", "joe", "kim", "other"})
-    @Tag("slow")
     void negotiatesAlikeForAllUsers(String allowed) {
         for (String restricted : METHODS) {
             // A source for trust would admit the client.

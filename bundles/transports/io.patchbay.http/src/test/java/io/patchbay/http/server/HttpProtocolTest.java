@@ -9,6 +9,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.testsupport.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ class HttpProtocolTest {
     }
 
     @Test
+    @Tag("slow")
     void handlesManyPipelinedRequestsWithoutStackOverflow() throws IOException {
         fixture.mountEcho("/e");
         int requests = 5_000;

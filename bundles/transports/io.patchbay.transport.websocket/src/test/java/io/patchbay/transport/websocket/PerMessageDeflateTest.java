@@ -19,6 +19,7 @@ import io.patchbay.support.memory.NodeMemory;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testsupport.StubSharedMessage;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -174,6 +175,7 @@ class PerMessageDeflateTest extends WsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 100, 4_080, 4_096, 65_536, 300_000, 2_000_000})
+    @Tag("slow")
     void roundTripsMessagesOfVariousLengths(int length) throws Exception {
         configure("compression.threshold", "0");
         router.echo();

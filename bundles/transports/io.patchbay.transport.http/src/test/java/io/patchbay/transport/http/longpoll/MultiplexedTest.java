@@ -10,6 +10,7 @@ import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.StubSerializer;
 import io.patchbay.testsupport.TestCertificate;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Tests multiple WAMP connections over one HTTP/2 connection. */
+@Tag("slow")
 class MultiplexedTest {
     private static final int SESSIONS = 20;
 
