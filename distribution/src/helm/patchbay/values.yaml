@@ -72,9 +72,9 @@ probeScheme: HTTP
 
 # The time for which a terminating pod keeps serving while load balancers remove it.
 preStopDelaySeconds: 5
-# The longest time for which it then waits until other nodes have a copy of its data.
-preStopCopySeconds: 30
-# Must exceed the sum of these two times and drain.timeout.
+# The longest time that it then has to finish calls and to copy its data to other nodes (drain.timeout).
+drainTimeoutSeconds: 45
+# Must exceed the sum of these two times.
 terminationGracePeriodSeconds: 90
 
 podAnnotations:

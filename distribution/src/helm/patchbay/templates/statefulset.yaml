@@ -81,6 +81,8 @@ spec:
               value: /run/patchbay/cluster/ca.crt
             - name: PATCHBAY_CFG_HTTP_ADMIN__HOST
               value: 0.0.0.0
+            - name: PATCHBAY_CFG_PATCHBAY__DRAIN_TIMEOUT
+              value: {{ .Values.drainTimeoutSeconds }}s
             - name: PATCHBAY_CFG_SECURITY__ADMIN_PASSWORD_FILE
               value: /run/patchbay/admin/password
             {{- with .Values.env }}
@@ -109,12 +111,7 @@ spec:
           lifecycle:
             preStop:
               exec:
-                {{- if gt (int .Values.replicaCount) 1 }}
-                # A negative answer appears as the event FailedPreStopHook of the pod.
-                command: [sh, -c, 'sleep {{ .Values.preStopDelaySeconds }}; patchbay cluster safe "$PATCHBAY_NODE_NAME" --wait {{ .Values.preStopCopySeconds }}s']
-                {{- else }}
                 command: [sleep, {{ .Values.preStopDelaySeconds | quote }}]
-                {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/patchbay}
             - {name: tmp, mountPath: /tmp}
