@@ -146,16 +146,23 @@ public final class MemoryStore implements LocalStore {
     public synchronized CompletionStage<Void> commit(List<Change> changes) {
         validate(changes);
         if (isDiskFull) {
-            var cause = new StoreException(StoreException.Reason.STOPPED, "the disk is full", null);
-            failure = Optional.of(cause);
-            return CompletableFuture.failedStage(cause);
+            return CompletableFuture.failedStage(noticeFullDisk());
         }
         return commitOrRetain(changes);
+    }
+
+    private StoreException noticeFullDisk() {
+        var cause = new StoreException(StoreException.Reason.STOPPED, "the disk is full", null);
+        failure = Optional.of(cause);
+        return cause;
     }
 
     @Override
     public synchronized CompletionStage<Void> commitOrRetain(List<Change> changes) {
         validate(changes);
+        if (isDiskFull) {
+            noticeFullDisk();
+        }
         for (Change change : changes) {
             byte[] value = change.value();
             Map<String, byte[]> contents = records(change.map()).contents;

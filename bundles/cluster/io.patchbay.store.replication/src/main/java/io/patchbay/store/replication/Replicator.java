@@ -50,7 +50,8 @@ import java.util.function.Function;
  * the resulting changes in one commit, and only then sends messages to peers.
  *
  * <p>While the disk cannot be written, local commits fail, but changes from peers are still applied
- * in memory, so that revocations take effect.
+ * in memory, so that revocations take effect. They are not confirmed to the peers until they are
+ * stored.
  */
 final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
@@ -457,7 +458,11 @@ final class Replicator implements AutoCloseable {
             persist(effects.changes(), requiresDurability);
         }
         onCommitted.run();
-        channels.send(effects.messages());
+        // Only the commit shows whether the state that the messages describe has reached the disk.
+        channels.send(
+                store.failure().isEmpty()
+                        ? effects.messages()
+                        : replica.protocol().withoutConfirmations(effects.messages()));
         effects.announcement().ifPresent(announcement -> announce(replica, announcement));
         observer.afterStep(replica);
     }

@@ -673,6 +673,26 @@ class ReplicationLifecycleTest {
     }
 
     @Test
+    void confirmsRemoteChangesOnlyOnceTheDiskHasSpace() throws Exception {
+        startPartitionedPair();
+        nodes.connectAll();
+        b.localStore().setDiskFull(true);
+        a.put("users", "bob", "1");
+        b.awaitValue("users", "bob", "1");
+        var check = a.replication().checkCopies();
+
+        // Each poll asks for a status, and each write waits until the peer has handled that.
+        for (int i = 0; i < 10; i++) {
+            assertThat(check.poll(Set.of("b")).toCompletableFuture().join()).isNotEmpty();
+            a.put("users", "round", "r" + i);
+            b.awaitValue("users", "round", "r" + i);
+        }
+
+        b.localStore().setDiskFull(false);
+        await().until(() -> check.poll(Set.of("b")).toCompletableFuture().join().isEmpty());
+    }
+
+    @Test
     void logsAndListsConflictWithoutValues() throws Exception {
         var log = new ListAppender<ILoggingEvent>();
         log.list = new CopyOnWriteArrayList<>();

@@ -131,6 +131,11 @@ public final class AntiEntropyProtocol {
                     : CausalContext.EMPTY.with(status.actor(), status.unconfirmed());
         }
 
+        /** Returns whether the peer would still have its {@link #context} after a restart. */
+        boolean hasStoredContext() {
+            return status != null && status.isBootstrapped() && status.isStored();
+        }
+
         boolean isBootstrapped() {
             return status != null && status.isBootstrapped();
         }
@@ -253,7 +258,8 @@ public final class AntiEntropyProtocol {
                 store.latestVersionsOf(node),
                 store.digest().total(),
                 replyRequested,
-                replica.allocator.unconfirmed());
+                replica.allocator.unconfirmed(),
+                true);
     }
 
     public void onMessage(String node, ReplicationMessage message) {
@@ -324,7 +330,8 @@ public final class AntiEntropyProtocol {
                         List.of(),
                         probe.digest(),
                         false,
-                        LongRangeSet.EMPTY);
+                        LongRangeSet.EMPTY,
+                        true);
         onStatus(node, peer, status);
     }
 
@@ -458,7 +465,7 @@ public final class AntiEntropyProtocol {
     }
 
     /**
-     * Returns whether each of the nodes has reported all changes of this replica, and polls them if
+     * Returns whether each of the nodes has stored all changes of this replica, and polls them if
      * not. Changes that those nodes wrote do not count, because they may never cease.
      */
     public boolean handOver(Set<String> remaining) {
@@ -470,7 +477,7 @@ public final class AntiEntropyProtocol {
         }
         for (String node : remaining) {
             PeerState peer = peers.get(node);
-            if (peer == null || !peer.isBootstrapped() || !peer.context().covers(needed)) {
+            if (peer == null || !peer.hasStoredContext() || !peer.context().covers(needed)) {
                 pollAllPeers();
                 return false;
             }
@@ -491,7 +498,7 @@ public final class AntiEntropyProtocol {
         long count = changes.count();
         for (String node : nodes) {
             PeerState peer = peers.get(node);
-            if (peer != null && peer.isBootstrapped()) {
+            if (peer != null && peer.hasStoredContext()) {
                 count = Math.min(count, changes.without(peer.context()).count());
             }
         }
@@ -792,7 +799,7 @@ public final class AntiEntropyProtocol {
         rollbackGuard.compactRanges(contexts, contexts.size() + 1 == members.active().size());
     }
 
-    /** Purges the tombstones that all members have seen. */
+    /** Purges the tombstones that all members have stored. */
     private void purgeTombstones() {
         for (PeerState peer : peers.values()) {
             Status status = peer.status;
@@ -818,7 +825,7 @@ public final class AntiEntropyProtocol {
         for (ActorId member : members.active()) {
             if (!member.equals(replica.actor())) {
                 PeerState peer = connectedPeer(member);
-                if (peer == null) {
+                if (peer == null || !peer.hasStoredContext()) {
                     return CausalContext.EMPTY;
                 }
                 seen = seen.intersect(syncedContext(peer)).without(peer.unconfirmed());
@@ -832,6 +839,30 @@ public final class AntiEntropyProtocol {
         return peer != null && peer.status != null && peer.status.actor().equals(member)
                 ? peer
                 : null;
+    }
+
+    /**
+     * Returns the messages to send in place of those of a step whose state is only in memory,
+     * because the disk cannot be written. Replication continues, but the messages confirm nothing
+     * on which a peer could give up its own copy.
+     */
+    public List<OutboundMessage> withoutConfirmations(List<OutboundMessage> messages) {
+        var result = new ArrayList<OutboundMessage>();
+        for (OutboundMessage original : messages) {
+            String node = original.node();
+            switch (original.message()) {
+                case Status status -> result.add(new OutboundMessage(node, status.unstored()));
+                case Probe probe ->
+                        result.add(
+                                new OutboundMessage(
+                                        node,
+                                        localStatus(node, probe.replyRequested()).unstored()));
+                // It would confirm a resignation. The peer repeats its question.
+                case Expelled expelled -> {}
+                default -> result.add(original);
+            }
+        }
+        return result;
     }
 
     List<OutboundMessage> drainOutbound() {

@@ -43,6 +43,7 @@ public final class ReplicationCodec {
                         new RecordVersions(status.receiverVersions(), CausalContext.EMPTY));
                 out.writeVarLong(status.digest());
                 out.writeBoolean(status.replyRequested()).writeRanges(status.unconfirmed());
+                out.writeBoolean(status.isStored());
             }
             case Push push ->
                     out.writeVarLong(PUSH).writeContext(push.context()).writeRecords(push.items());
@@ -113,7 +114,8 @@ public final class ReplicationCodec {
                             in.readVersions().versions(),
                             in.readVarLong(),
                             in.readBoolean(),
-                            in.isAtEnd() ? LongRangeSet.EMPTY : in.readRanges());
+                            in.readRanges(),
+                            in.readBoolean());
             case PUSH -> new Push(in.readContext(), in.readRecords());
             case PULL ->
                     new Pull(

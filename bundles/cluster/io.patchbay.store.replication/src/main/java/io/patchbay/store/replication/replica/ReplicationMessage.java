@@ -20,6 +20,7 @@ public sealed interface ReplicationMessage {
      * @param replyRequested whether the receiver should reply with its own status
      * @param unconfirmed the numbers of its own changes that it does not know to have reached a
      *     peer; it takes their purge for a sign of a rollback
+     * @param isStored whether all changes in the context are on its disk, and not only in memory
      */
     record Status(
             ActorId actor,
@@ -30,10 +31,26 @@ public sealed interface ReplicationMessage {
             List<RecordVersion> receiverVersions,
             long digest,
             boolean replyRequested,
-            LongRangeSet unconfirmed)
+            LongRangeSet unconfirmed,
+            boolean isStored)
             implements ReplicationMessage {
         /** The store is damaged, and must copy the records of another node. */
         public static final long LOST_RECORDS = -1;
+
+        /** Returns a copy that confirms none of the changes in its context. */
+        Status unstored() {
+            return new Status(
+                    actor,
+                    isBootstrapped,
+                    records,
+                    context,
+                    purgeHorizon,
+                    receiverVersions,
+                    digest,
+                    replyRequested,
+                    unconfirmed,
+                    false);
+        }
 
         /** Returns a copy whose context excludes the given dots. */
         Status without(CausalContext other) {
@@ -46,7 +63,8 @@ public sealed interface ReplicationMessage {
                     receiverVersions,
                     digest,
                     replyRequested,
-                    unconfirmed);
+                    unconfirmed,
+                    isStored);
         }
 
         /**
@@ -65,13 +83,15 @@ public sealed interface ReplicationMessage {
                     List.of(),
                     digest,
                     replyRequested,
-                    unconfirmed);
+                    unconfirmed,
+                    isStored);
         }
     }
 
     /**
-     * A status of constant size for idle polling, from a replica without unconfirmed changes. The
-     * receiver answers with a full {@link Status} if its own fingerprint or digest differs.
+     * A status of constant size for idle polling, from a replica without unconfirmed or unstored
+     * changes. The receiver answers with a full {@link Status} if its own fingerprint or digest
+     * differs.
      */
     record Probe(ActorId actor, long contextFingerprint, long digest, boolean replyRequested)
             implements ReplicationMessage {}

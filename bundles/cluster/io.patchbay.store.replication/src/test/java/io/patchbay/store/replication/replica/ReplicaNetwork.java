@@ -44,6 +44,10 @@ final class ReplicaNetwork {
         Replica replica;
         SimulatedStorage storage;
         long sentBytes;
+
+        /** Whether {@link #storage} stands for memory, because the disk cannot be written. */
+        boolean isDiskFull;
+
         private final Set<Node> peers = new HashSet<>();
         private MemorySnapshot history;
         private Random random;
@@ -117,7 +121,11 @@ final class ReplicaNetwork {
 
         private boolean step() {
             ReplicaEffects effects = commit();
-            for (ReplicaEffects.OutboundMessage outbound : effects.messages()) {
+            var messages =
+                    isDiskFull
+                            ? replica.protocol().withoutConfirmations(effects.messages())
+                            : effects.messages();
+            for (ReplicaEffects.OutboundMessage outbound : messages) {
                 Node peer = nodes.get(outbound.node());
                 if (peers.contains(peer)) {
                     sentBytes += ReplicationCodec.encode(outbound.message()).length;
