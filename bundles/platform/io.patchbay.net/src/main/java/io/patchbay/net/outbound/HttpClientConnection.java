@@ -6,12 +6,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.PrematureChannelClosureException;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
@@ -39,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -58,7 +59,6 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     /** One read is what a slow download holds in this connection. */
     static final int READ_BYTES = 8 * 1024;
 
-    private static final int MAX_HEAD_BYTES = 64 * 1024;
     private static final byte[] EMPTY = {};
 
     private final Channel channel;
@@ -69,6 +69,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     private final ClientConnectionPool pool;
     private final Consumer<HttpClientCall> retry;
     private final InboundHttpQueue inboundQueue;
+    private final ResponseDecoder decoder = new ResponseDecoder();
     private final Deadline deadline;
     private @Nullable HttpClientCall call;
     private @Nullable OutgoingBody requestBody;
@@ -113,11 +114,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         // A server may respond early, stop reading and close. Keep reading the response after a
         // write failure.
         channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
-        var config =
-                new HttpDecoderConfig()
-                        .setMaxInitialLineLength(MAX_HEAD_BYTES)
-                        .setMaxHeaderSize(MAX_HEAD_BYTES);
-        channel.pipeline().addLast(new HttpClientCodec(config, false, false), this);
+        channel.pipeline().addLast(new HttpRequestEncoder(), decoder, this);
         ReadLimiter.attach(channel, readLimit);
         if (firstCall.response().isDone()) {
             channel.close(); // canceled while connecting
@@ -130,13 +127,16 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
      * Sends the next request. May be called by any thread that took this connection from the pool.
      */
     void begin(HttpClientCall next) {
-        channel.eventLoop().execute(() -> sendOrRetry(next));
+        // A task that another task schedules runs only after the loop has polled its sockets. Bytes
+        // that already wait in this one then close the connection, and never pass for the response.
+        EventLoop executor = channel.eventLoop();
+        executor.execute(() -> executor.schedule(() -> sendOrRetry(next), 0, TimeUnit.NANOSECONDS));
     }
 
     private void sendOrRetry(HttpClientCall next) {
         if (next.response().isDone()) {
             release(); // canceled while waiting
-        } else if (channel.isActive()) {
+        } else if (channel.isActive() && decoder.isReusable()) {
             send(next);
         } else {
             retry.accept(next);
@@ -156,7 +156,9 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
                                 channel.eventLoop().execute(() -> cancel(next));
                             }
                         });
-        channel.write(next.head(key.route()));
+        var head = next.head(key.route());
+        decoder.expectResponseTo(head.method());
+        channel.write(head);
         if (next.request().stream().isEmpty()) {
             ByteBuf body = Unpooled.wrappedBuffer(next.request().body());
             OutgoingBody.writeSlices(channel, body, this::onWritten);
@@ -244,7 +246,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
             restartTimeout();
         } else {
             ReferenceCountUtil.release(message);
-            channel.close(); // unsolicited response
+            channel.close(); // bytes that belong to no response
         }
     }
 
@@ -267,14 +269,13 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         ReadLimiter.detach(channel, readLimit);
         var upgraded = new UpgradedConnection(channel, upgradeCall.timeout());
         channel.pipeline().remove(this);
-        HttpClientCodec codec = channel.pipeline().get(HttpClientCodec.class);
-        codec.removeOutboundHandler();
+        channel.pipeline().remove(HttpRequestEncoder.class);
         // The decoder is still running. It passes on the bytes that follow the response unchanged.
         channel.eventLoop()
                 .execute(
                         () -> {
-                            if (channel.pipeline().context(codec) != null) {
-                                channel.pipeline().remove(codec);
+                            if (channel.pipeline().context(decoder) != null) {
+                                channel.pipeline().remove(decoder);
                             }
                         });
         var response =
@@ -376,11 +377,10 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         if (!isRequestSent && requestBody != null) {
             requestBody.cancel();
         }
-        // An unsolicited response must not be mistaken for the response to the next request.
         boolean isReusable =
                 isRequestSent
                         && isKeepAlive
-                        && inboundQueue.isEmpty()
+                        && decoder.isReusable()
                         && remainingInput == null
                         && loop.nanoTime() - openedNanos < MAX_AGE.toNanos();
         if (isReusable) {
