@@ -5,19 +5,44 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.itests.client.Client;
+import io.patchbay.itests.client.Format;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /** Tests that an invalid configuration fails closed. */
 class ConfigurationIT {
     @TempDir private Path folder;
+
+    enum Damage {
+        BROKEN_LINK,
+        UNREADABLE,
+        DIRECTORY,
+        CONFLICT;
+
+        void applyTo(Path file) throws IOException {
+            Files.deleteIfExists(file);
+            switch (this) {
+                case BROKEN_LINK -> Files.createSymbolicLink(file, Path.of("missing"));
+                // A loop of links cannot be opened by root either, who ignores permissions.
+                case UNREADABLE -> Files.createSymbolicLink(file, file.getFileName());
+                case DIRECTORY -> Files.createDirectory(file);
+                case CONFLICT -> Files.writeString(file, "<<<<<<< a\n=======\n>>>>>>> b\n");
+            }
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({
@@ -36,6 +61,78 @@ class ConfigurationIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void runningRouterAndCheckRejectEveryDamagedFile(Damage damage) throws Exception {
+        try (var router = RouterProcess.in(folder).start()) {
+            var names = new TreeSet<>(List.of(router.etc("").toFile().list()));
+            names.addAll(List.of("apis.json", "bridges.json", "com.example.plugin.cfg"));
+            int port = router.port("rawsocket-default");
+            // The settings name the documents, so the check reaches those only while they are
+            // valid.
+            for (boolean isDocument : List.of(true, false)) {
+                List<String> damaged =
+                        names.stream()
+                                .filter(name -> name.endsWith(".json") == isDocument)
+                                .toList();
+                for (String name : damaged) {
+                    damage.applyTo(router.etc(name));
+                }
+
+                assertThat(Cli.of(router.base()).expect(1, "config check").out()).contains(damaged);
+            }
+
+            eventually()
+                    .untilAsserted(
+                            () ->
+                                    assertThat(router.problems("config_rejected"))
+                                            .containsOnlyKeys(names));
+            assertThat(router.get("/ready").statusCode()).isEqualTo(204);
+            Client.overRawSocket(port, Format.JSON).close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "io.patchbay.cluster.cfg, BROKEN_LINK",
+        "io.patchbay.cluster.cfg, CONFLICT",
+        "com.example.plugin.cfg, DIRECTORY",
+        "patchbay.properties, BROKEN_LINK",
+        "logging.properties, BROKEN_LINK",
+        "features.properties, BROKEN_LINK",
+        "logback.xml, BROKEN_LINK",
+        "realms.json, BROKEN_LINK"
+    })
+    void damagedFileFailsTheStart(String name, Damage damage) throws Exception {
+        try (var router = RouterProcess.in(folder)) {
+            damage.applyTo(router.etc(name));
+
+            assertThatThrownBy(router::start)
+                    .hasMessageContaining("exited with code 1\n")
+                    .hasMessageFindingMatch("failed to start: [^\n]*" + name);
+        }
+    }
+
+    /**
+     * A listener in a rejected or ignored file must not open, although the file itself is valid.
+     */
+    private static void assertAppliesOnlyAcceptedFiles(RouterProcess router) throws Exception {
+        String anyPort = "host = 127.0.0.1\nport = 0\n";
+        Path rival = Files.createDirectory(router.etc("io.patchbay.transport.rawsocket~twice.cfg"));
+        Files.writeString(router.etc("io.patchbay.transport.rawsocket-twice.cfg"), anyPort);
+        Files.writeString(
+                router.base().resolve("deploy/io.patchbay.transport.rawsocket-misplaced.cfg"),
+                anyPort);
+        router.awaitLog("WARN", "rawsocket-misplaced.cfg is ignored");
+        Files.writeString(router.etc("io.patchbay.transport.rawsocket-valid.cfg"), anyPort);
+        router.awaitLog("rawsocket-valid listens on");
+        assertThat(router.log()).doesNotContain("twice listens on", "misplaced listens on");
+
+        Files.delete(rival);
+
+        router.awaitLog("rawsocket-twice listens on");
+    }
+
     @Test
     void reportsRejectedFilesUntilCorrected() throws Exception {
         try (var router = RouterProcess.in(folder).start()) {
@@ -45,6 +142,7 @@ class ConfigurationIT {
             Files.writeString(core, "request.ids = strict\nrequest.ids = loose\n");
             router.awaitLog("is set more than once", "keeping the previous configuration");
 
+            eventually().until(() -> router.problems("config_rejected").size() == 2);
             assertThat(router.problems("config_rejected"))
                     .containsOnlyKeys("io.patchbay.core.cfg", "io.patchbay.gateway.rest.cfg");
             assertThat(router.metric("patchbay_problems")).isEqualTo(2);
@@ -63,6 +161,7 @@ class ConfigurationIT {
 
             assertReportsFilesThatNoComponentRejects(router);
             assertUnreadyWhileNewListenerIsInvalid(router);
+            assertAppliesOnlyAcceptedFiles(router);
         }
     }
 

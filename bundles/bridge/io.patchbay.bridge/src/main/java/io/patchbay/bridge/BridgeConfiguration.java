@@ -117,7 +117,7 @@ final class BridgeConfiguration implements AutoCloseable {
     private void loadFile(Path path) throws IOException, InvalidJsonException {
         specs.withdrawFile();
         settings().requireFile(base);
-        if (Files.notExists(path)) {
+        if (FileReloader.isAbsent(path)) {
             if (specs.hasFileDeclarations()) {
                 LOG.warn(
                         "Bridge file {} no longer exists; its links and mappings stay until they"

@@ -15,6 +15,8 @@ import io.patchbay.support.reload.LiveSettings;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationListener;
 import org.osgi.service.component.annotations.Activate;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -89,7 +92,7 @@ public final class DeployerComponent implements ReadyCheck, MetricSource {
         context.registerService(ConfigurationListener.class, listener, null);
         context.registerService(ReadyCheck.class, NodeHealth::fatalProblems, null);
         serveLauncher(context);
-        var files = new FileChanges(base, configurations, deployer);
+        var files = new FileChanges(base, configurations, deployer, () -> rejectedFiles(context));
         files.poll();
         context.registerService(ReadyCheck.class, deployer.verifier(), null);
         deployer.start(inventory::update);
@@ -116,6 +119,20 @@ public final class DeployerComponent implements ReadyCheck, MetricSource {
                 Consumer.class,
                 fileErrors,
                 FrameworkUtil.asDictionary(Map.of("patchbay.problems", "files")));
+    }
+
+    /** Asks the launcher, so that a running router rejects the same files as its start. */
+    private static Set<?> rejectedFiles(BundleContext context) {
+        try {
+            ServiceReference<?>[] launcher =
+                    context.getServiceReferences(
+                            Supplier.class.getName(), "(patchbay.files=rejected)");
+            return launcher == null
+                    ? Set.of()
+                    : (Set<?>) ((Supplier<?>) context.getService(launcher[0])).get();
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static Path directory(BundleContext context, String property) {

@@ -1,5 +1,7 @@
 package io.patchbay.launcher;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
@@ -8,6 +10,7 @@ import io.patchbay.deployer.feature.Feature;
 import io.patchbay.deployer.feature.FeatureCatalog;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,10 +26,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds configuration files that no component would read, or that are ambiguous.
+ * Finds configuration files that cannot be parsed, that no component would read, or that are
+ * ambiguous. Thread-safe.
  *
  * <p>The PIDs are those of all features, installed or not, because a file remains valid while its
- * feature is disabled. Files that do not resemble Patchbay's are left to plug-ins.
+ * feature is disabled. Files that do not resemble Patchbay's belong to plug-ins, and are only
+ * parsed.
  */
 final class ConfigFiles {
 
@@ -36,11 +41,11 @@ final class ConfigFiles {
     private static final String GATEWAY = PREFIX + "gateway.rest";
 
     private final Map<String, SettingsFile.Instances> components;
-    private final List<Path> directories;
+    private final Path directory;
 
-    ConfigFiles(Map<String, SettingsFile.Instances> components, Path... directories) {
+    ConfigFiles(Map<String, SettingsFile.Instances> components, Path directory) {
         this.components = components;
-        this.directories = List.of(directories);
+        this.directory = directory;
     }
 
     /** Returns the files of an instance, with the components of its installation. */
@@ -62,12 +67,12 @@ final class ConfigFiles {
                 components.put(bundle.artifact(), SettingsFile.Instances.ONE_OR_MORE);
             }
         }
-        return new ConfigFiles(components, layout.etc(), layout.deploy());
+        return new ConfigFiles(components, layout.etc());
     }
 
     /** Throws a {@link StartupException} that lists all errors, if there are any. */
     void validate() {
-        Collection<String> errors = errors().values();
+        Collection<String> errors = errors().values().stream().distinct().toList();
         if (!errors.isEmpty()) {
             throw new StartupException(String.join("\n", errors));
         }
@@ -76,12 +81,22 @@ final class ConfigFiles {
     /** Returns the errors by file name. */
     Map<String, String> errors() {
         var errors = new LinkedHashMap<String, String>();
-        var filesByPid = new HashMap<String, Path>();
-        List<Path> files = directories.stream().flatMap(ConfigFiles::list).toList();
+        if (directory.toFile().list() == null && !Files.notExists(directory, NOFOLLOW_LINKS)) {
+            return Map.of("etc", directory + ": cannot be read, expected a directory");
+        }
+        // The script passes only a readable file to Logback, which would otherwise use the
+        // defaults.
+        Path logback = directory.resolve("logback.xml");
+        if (Files.exists(logback, NOFOLLOW_LINKS)
+                && !(Files.isRegularFile(logback) && Files.isReadable(logback))) {
+            errors.put("logback.xml", logback + ": cannot be read, expected a file");
+        }
+        List<Path> files = list(directory).toList();
+        addConflicts(files, errors);
         Set<String> listeners = listenerNames(files);
         for (Path file : files) {
             try {
-                check(file, filesByPid, listeners);
+                check(file, listeners);
             } catch (ConfigException e) {
                 errors.putIfAbsent(String.valueOf(file.getFileName()), e.getMessage());
             }
@@ -90,16 +105,14 @@ final class ConfigFiles {
     }
 
     /**
-     * Returns the modification time and the size of each file in the directories, whatever its
-     * type. Symbolic links are followed.
+     * Returns the modification time, the size and the readability of each file in the directory,
+     * whatever its type. Symbolic links are followed.
      */
-    Map<File, List<Long>> versions() {
-        var versions = new HashMap<File, List<Long>>();
-        for (Path directory : directories) {
-            for (File file :
-                    Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
-                versions.put(file, List.of(file.lastModified(), file.length()));
-            }
+    Map<File, List<?>> versions() {
+        var versions = new HashMap<File, List<?>>();
+
+        for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
+            versions.put(file, List.of(file.lastModified(), file.length(), file.canRead()));
         }
         return versions;
     }
@@ -152,9 +165,8 @@ final class ConfigFiles {
         }
     }
 
-    private void check(Path file, Map<String, Path> filesByPid, Set<String> listeners) {
+    private void check(Path file, Set<String> listeners) {
         String[] parts = nameParts(file);
-        rejectConflicts(file, String.join("~", parts), filesByPid);
         String pid = parts[0];
         boolean isNamedInstance = parts.length > 1;
         if (components.containsKey(pid) && (!isNamedInstance || allowsNamedInstances(pid))) {
@@ -172,6 +184,8 @@ final class ConfigFiles {
                                     file,
                                     closest,
                                     allowsNamedInstances(closest) ? "[-<name>]" : ""));
+        } else if (file.toString().endsWith(".cfg")) {
+            ComponentConfig.loadCfg(file);
         }
     }
 
@@ -179,15 +193,24 @@ final class ConfigFiles {
         return components.get(pid) != SettingsFile.Instances.ONE;
     }
 
-    private static void rejectConflicts(Path file, String pid, Map<String, Path> filesByPid) {
-        for (var entry : filesByPid.entrySet()) {
-            String other = entry.getKey();
-            if (other.equals(pid) || other.startsWith(pid + "~") || pid.startsWith(other + "~")) {
-                throw new ConfigException(
-                        file + " and " + entry.getValue() + " configure the same component");
+    /** Rejects both files of a conflict, so that whichever is in force stays in force. */
+    private static void addConflicts(List<Path> files, Map<String, String> errors) {
+        var filesByPid = new HashMap<String, Path>();
+        for (Path file : files) {
+            String pid = String.join("~", nameParts(file));
+            for (var entry : filesByPid.entrySet()) {
+                String other = entry.getKey();
+                if (other.equals(pid)
+                        || other.startsWith(pid + "~")
+                        || pid.startsWith(other + "~")) {
+                    String error =
+                            file + " and " + entry.getValue() + " configure the same component";
+                    errors.putIfAbsent(String.valueOf(file.getFileName()), error);
+                    errors.putIfAbsent(String.valueOf(entry.getValue().getFileName()), error);
+                }
             }
+            filesByPid.put(pid, file);
         }
-        filesByPid.put(pid, file);
     }
 
     /** Also matches the prefix without {@code io.}, or with one typo. */

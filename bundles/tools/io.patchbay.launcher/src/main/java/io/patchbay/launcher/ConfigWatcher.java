@@ -4,6 +4,7 @@ import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,9 +41,11 @@ final class ConfigWatcher {
         boolean isKnownValid = logged.isEmpty() && versions.equals(checkedVersions);
         Map<String, String> errors = isKnownValid ? Map.of() : errorsByFile.get();
         checkedVersions = versions;
-        for (String error : errors.values()) {
+        for (String error : new LinkedHashSet<>(errors.values())) {
             if (!logged.containsValue(error)) {
-                LOG.error("{}; the next start will fail unless this is corrected", error);
+                LOG.error(
+                        "{}; keeping the previous configuration, but the next start will fail unless this is corrected",
+                        error);
             }
         }
         logged = errors;

@@ -1,5 +1,6 @@
 package io.patchbay.launcher;
 
+import org.osgi.framework.FrameworkUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,6 +10,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Manages the lifecycle of the router process, from locking the data directory to releasing it. */
 final class Launcher {
@@ -46,6 +50,13 @@ final class Launcher {
         ConfigFiles files = ConfigFiles.of(layout);
         files.validate();
         var kernel = EmbeddedFramework.install(layout, settings);
+        // The deployer does not apply a changed file that would fail the next start.
+        Supplier<Set<String>> rejectedFiles = () -> files.errors().keySet();
+        kernel.context()
+                .registerService(
+                        Supplier.class,
+                        rejectedFiles,
+                        FrameworkUtil.asDictionary(Map.of("patchbay.files", "rejected")));
         var configuration =
                 new InstanceConfiguration(layout.home(), layout.base(), System.getenv());
         new Launcher(dataLock, kernel, settings.drainTimeout())

@@ -67,7 +67,7 @@ class LauncherSettingsTest {
                 "watch.interval = 1ms  | watch.interval = 1ms: expected a duration from 50ms",
                 "timeout = 1            | timeout is an unknown key",
                 "port.offset = $[env:X] | port.offset refers to the unset environment variable X",
-                "port.offset = \\u12    | cannot be read"
+                "port.offset = \\u12    | line 1"
             })
     void reportsInvalidSetting(String line, String message) {
         assertThatThrownBy(() -> read(line))

@@ -18,7 +18,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +84,7 @@ public final class RealmFileWatcher implements AutoCloseable {
         if (!repository.contains(RecordId.MASTER_CREATED)) {
             ownership.claim(); // even if the file is invalid, so that its correction is applied
         }
-        if (!isRequired && Files.notExists(file)) {
+        if (!isRequired && FileReloader.isAbsent(file)) {
             LOG.error("Realm file {} does not exist; realms are unchanged", file);
             return;
         }

@@ -65,7 +65,7 @@ final class ApiFileLoader implements FileReloader.Loader {
     @Override
     public void load(Path file) throws IOException, InvalidJsonException {
         ownership.withdraw();
-        if (Files.notExists(file)) {
+        if (FileReloader.isAbsent(file)) {
             if (!ownership.loadedKeys().isEmpty()) {
                 LOG.warn(
                         "API file {} no longer exists; its APIs {} stay loaded until they are deleted through the management API",

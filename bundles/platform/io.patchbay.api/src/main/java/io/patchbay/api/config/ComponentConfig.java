@@ -1,21 +1,22 @@
 package io.patchbay.api.config;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,6 +31,8 @@ public final class ComponentConfig {
     private static final String SERVICE_PID = "service.pid";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^}]*)}");
+    private static final Pattern COMMENT = Pattern.compile("\\s*[#!]");
+    private static final Pattern CONFLICT_MARKER = Pattern.compile("(?m)^([<=>|])\\1{6}");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\[env:(\\w+)");
 
     /** Properties that are set by the framework or in a component description. */
@@ -43,15 +46,11 @@ public final class ComponentConfig {
      *
      * @param pid the source name for error messages, if the properties contain no file name or PID
      * @param prefixes the prefixes of further keys, which the caller validates
-     * @throws ConfigException if a key is unknown or set twice, or refers to an unset variable
+     * @throws ConfigException if a key is unknown, or refers to an unset variable
      */
     static ConfigReader read(
             String pid, Map<String, ?> defaults, Map<String, ?> properties, String... prefixes) {
-        // Configuration Admin keeps only the last of duplicate keys, so the file is read again.
-        Set<String> keysInFile =
-                properties.get(FILE) instanceof String file && file.matches("file:/.*\\.cfg")
-                        ? loadCfg(new File(URI.create(file)).toPath()).keySet()
-                        : Set.of();
+        Set<String> keysInFile = keysInFile(properties);
         var values = new TreeMap<String, String>();
         defaults.forEach((key, value) -> values.put(key, text(value)));
         properties.forEach((key, value) -> values.put(key, text(value)));
@@ -77,13 +76,31 @@ public final class ComponentConfig {
         return reader;
     }
 
+    private static Set<String> keysInFile(Map<String, ?> properties) {
+        try {
+            return properties.get(FILE) instanceof String file && file.matches("file:/.*\\.cfg")
+                    ? load(new File(URI.create(file)).toPath()).keySet()
+                    : Set.of();
+        } catch (ConfigException e) {
+            return Set.of(); // the file was rejected, and the properties are those of an earlier
+            // version
+        }
+    }
+
     /**
      * Like {@link #load}, for a {@code .cfg} file. Also rejects a <code>${NAME}</code> placeholder
-     * that does not name a system property, because the router replaces it with an empty string.
+     * that does not name a system property, and keys that differ only in case, which Configuration
+     * Admin cannot store.
      */
     public static Map<String, String> loadCfg(Path file) {
         Map<String, String> values = load(file);
+        var keys = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         for (var entry : values.entrySet()) {
+            if (!keys.add(entry.getKey())) {
+                throw new ConfigException(
+                        "%s: the keys %s and %s differ only in case"
+                                .formatted(file, keys.floor(entry.getKey()), entry.getKey()));
+            }
             Matcher placeholder = PLACEHOLDER.matcher(entry.getValue());
             while (placeholder.find()) {
                 String name = placeholder.group(1);
@@ -100,33 +117,71 @@ public final class ComponentConfig {
     }
 
     /**
-     * Reads a properties file. A missing file has no keys.
+     * Reads a properties file. The launcher, the running router and the command line all use this
+     * method, so they accept the same files. A missing file has no keys, but a broken symbolic link
+     * is an error.
      *
-     * @throws ConfigException if the file cannot be read or sets a key more than once
+     * @throws ConfigException with the file and the line, if the file cannot be read or parsed, or
+     *     sets a key more than once
      */
     public static Map<String, String> load(Path file) {
         var values = new TreeMap<String, String>();
-        var parser =
-                new Properties() {
-                    private static final long serialVersionUID = 1;
-
-                    @Override
-                    public synchronized @Nullable Object put(Object key, Object value) {
-                        if (values.put(key.toString(), value.toString()) != null) {
-                            throw new ConfigException(file + ": " + key + " is set more than once");
-                        }
-                        return null;
-                    }
-                };
-        try {
-            parser.load(
-                    new StringReader(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)));
-        } catch (NoSuchFileException e) {
-            return values;
-        } catch (IOException | IllegalArgumentException e) {
-            throw new ConfigException(file + ": cannot be read: " + e);
+        List<String> lines = readLines(file);
+        for (int start = 0, end; start < lines.size(); start = end) {
+            end = start + 1;
+            if (COMMENT.matcher(lines.get(start)).lookingAt()) {
+                continue;
+            }
+            while (end < lines.size() && isContinued(lines.get(end - 1))) {
+                end++;
+            }
+            try {
+                parseEntry(String.join("\n", lines.subList(start, end)), values);
+            } catch (IOException | IllegalArgumentException e) {
+                throw new ConfigException(file + ": line " + (start + 1) + ": " + e.getMessage());
+            }
         }
         return values;
+    }
+
+    private static List<String> readLines(Path file) {
+        if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return List.of();
+        }
+        try {
+            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            return text.replaceFirst("^\uFEFF", "").lines().toList();
+        } catch (IOException e) {
+            boolean isBrokenLink = e instanceof NoSuchFileException && Files.isSymbolicLink(file);
+            throw new ConfigException(
+                    file + ": cannot be read: " + (isBrokenLink ? "broken symbolic link" : e));
+        }
+    }
+
+    /** Returns whether a line ends with a backslash that is not itself escaped. */
+    private static boolean isContinued(String line) {
+        int length = line.length();
+        while (length > 0 && line.charAt(length - 1) == '\\') {
+            length--;
+        }
+        return (line.length() - length) % 2 == 1;
+    }
+
+    /** The errors omit the text of the entry, which may be a secret. */
+    private static void parseEntry(String entry, Map<String, String> values) throws IOException {
+        if (CONFLICT_MARKER.matcher(entry).find()) {
+            throw new IllegalArgumentException("unresolved merge conflict, expected key = value");
+        }
+        var parsed = new Properties();
+        parsed.load(new StringReader(entry));
+        for (String key : parsed.stringPropertyNames()) {
+            if (key.isEmpty()) {
+                throw new IllegalArgumentException("missing key, expected key = value");
+            }
+            if (values.put(key, parsed.getProperty(key)) != null) {
+                throw new IllegalArgumentException(key + " is set more than once");
+            }
+        }
     }
 
     /**

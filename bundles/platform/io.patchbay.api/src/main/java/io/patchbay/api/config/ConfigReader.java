@@ -364,9 +364,6 @@ public final class ConfigReader {
         for (Object name : object().keySet()) {
             String key = String.valueOf(name);
             if (!known.contains(key)) {
-                if (startsWithByteOrderMark(key)) {
-                    throw error("starts with a byte order mark; save it as UTF-8 without one");
-                }
                 String hint =
                         closest(key, known)
                                 .filter(valid -> isSimilar(key, valid))
@@ -375,10 +372,6 @@ public final class ConfigReader {
                 throw child(key, "").error("is an unknown key" + hint);
             }
         }
-    }
-
-    private static boolean startsWithByteOrderMark(String key) {
-        return key.startsWith("\uFEFF");
     }
 
     /**

@@ -147,11 +147,13 @@ class SettingsBinderTest {
     }
 
     @Test
-    void rejectsDuplicateKey(@TempDir Path etc) throws Exception {
+    void keepsPropertiesOfEarlierVersionOfRejectedFile(@TempDir Path etc) throws Exception {
         Path file = Files.writeString(etc.resolve(PID + ".cfg"), "folder = a\nfolder: b");
 
-        assertThatThrownBy(() -> bind(FILE, file.toUri().toString(), "folder", "b"))
-                .hasMessage(file + ": folder is set more than once");
+        assertThatThrownBy(() -> ComponentConfig.loadCfg(file))
+                .hasMessage(file + ": line 2: folder is set more than once");
+        assertThat(bind(FILE, file.toUri().toString(), "folder", "c"))
+                .isEqualTo(bind("folder", "c"));
     }
 
     @Test
@@ -159,7 +161,7 @@ class SettingsBinderTest {
         Path file =
                 Files.writeString(etc.resolve(PID + ".cfg"), "folder = ${user.dir}/${TLS_CERT}");
 
-        assertThatThrownBy(() -> bind(FILE, file.toUri().toString(), "folder", ""))
+        assertThatThrownBy(() -> ComponentConfig.loadCfg(file))
                 .hasMessageContainingAll(file + ": folder", "${TLS_CERT}", "$[env:TLS_CERT]");
     }
 

@@ -13,14 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -43,8 +40,7 @@ public final class ConfigInstaller implements BundleActivator {
         var configurations =
                 context.getService(context.getServiceReference(ConfigurationAdmin.class));
         Path base = LiveSettings.baseDirectory(context).toAbsolutePath();
-        new DirectoryWatch(base.resolve("etc"), base.resolve("deploy"))
-                .poll(file -> apply(configurations, file));
+        new DirectoryWatch(base.resolve("etc")).poll(file -> apply(configurations, file));
     }
 
     @Override
@@ -52,7 +48,8 @@ public final class ConfigInstaller implements BundleActivator {
 
     /**
      * Creates, updates or deletes the configuration of a file. Ignores files of other types, and
-     * logs a failure. Blocks.
+     * logs a failure. The launcher has read the file in the same way, and reports it if it is
+     * invalid. Blocks.
      */
     public static void apply(ConfigurationAdmin configurations, Path file) {
         Matcher name = FILE_NAME.matcher(String.valueOf(file.getFileName()));
@@ -79,15 +76,12 @@ public final class ConfigInstaller implements BundleActivator {
         }
     }
 
-    /** Accepts duplicate keys and unknown placeholders, so that the component can reject them. */
-    private static Hashtable<String, Object> read(Path file) throws IOException {
-        var keys = new Properties();
-        keys.load(new StringReader(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)));
+    private static Hashtable<String, Object> read(Path file) {
         var properties = new Hashtable<String, Object>();
-        for (String key : keys.stringPropertyNames()) {
-            Matcher placeholders = PLACEHOLDER.matcher(keys.getProperty(key));
+        for (var entry : ComponentConfig.loadCfg(file).entrySet()) {
+            Matcher placeholders = PLACEHOLDER.matcher(entry.getValue());
             properties.put(
-                    key,
+                    entry.getKey(),
                     placeholders.replaceAll(
                             it -> Matcher.quoteReplacement(System.getProperty(it.group(1), ""))));
         }

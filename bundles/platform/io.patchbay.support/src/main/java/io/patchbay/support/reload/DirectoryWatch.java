@@ -55,6 +55,11 @@ public final class DirectoryWatch {
         listed.forEach(file -> check(file, listener));
     }
 
+    /** Reports a file again at the next poll, or once a further change of it is complete. */
+    public void retry(Path file) {
+        reported.put(file, FileState.UNKNOWN);
+    }
+
     private void check(Path file, Consumer<Path> listener) {
         FileState state = FileState.of(file);
         Observation last = observed.get(file);

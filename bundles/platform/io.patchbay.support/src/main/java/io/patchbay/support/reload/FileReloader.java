@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -48,6 +49,11 @@ public final class FileReloader implements ReadyCheck, AutoCloseable {
         this.watch = new FileWatch(file);
         this.loader = loader;
         this.startupError = Optional.of(file + " has not been loaded yet");
+    }
+
+    /** Returns whether no file was provided. A broken symbolic link is an unreadable file. */
+    public static boolean isAbsent(Path file) {
+        return Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
     }
 
     /**
@@ -151,7 +157,7 @@ public final class FileReloader implements ReadyCheck, AutoCloseable {
      */
     public static void validate(Path file, Loader loader) {
         try {
-            if (Files.exists(file)) {
+            if (!isAbsent(file)) {
                 loader.load(file);
             }
         } catch (ConfigException | InvalidJsonException e) {

@@ -8,6 +8,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 /** The attributes that reveal a change of a file. Symbolic links are followed. */
 record FileState(long size, String version, boolean isReadable, boolean isWritable) {
     static final FileState ABSENT = new FileState(-1, "", false, false);
+
+    /** Differs from the state of every file. */
+    static final FileState UNKNOWN = new FileState(-1, "unknown", false, false);
+
     private static final FileState BROKEN_LINK = new FileState(-1, "broken link", false, false);
 
     static FileState of(Path file) {

@@ -112,12 +112,11 @@ final class OfflineConfiguration {
     private Map<Path, SettingsDeclaration> files(List<Path> bundles) {
         Map<String, SettingsDeclaration> declarations = SettingsDeclaration.readAll(bundles);
         var files = new TreeMap<Path, SettingsDeclaration>();
-        for (String directory : List.of("etc", "deploy")) {
-            for (Path file : new LocalInstance(base).list(directory)) {
-                SettingsDeclaration declaration = declarations.get(pid(file));
-                if (file.toString().endsWith(".cfg") && declaration != null) {
-                    files.put(file, declaration);
-                }
+
+        for (Path file : new LocalInstance(base).list("etc")) {
+            SettingsDeclaration declaration = declarations.get(pid(file));
+            if (file.toString().endsWith(".cfg") && declaration != null) {
+                files.put(file, declaration);
             }
         }
         for (SettingsDeclaration declaration : declarations.values()) {
@@ -170,6 +169,11 @@ final class OfflineConfiguration {
     List<Finding> check() throws IOException {
         var findings = new LinkedHashSet<Finding>();
         launcher.errors().forEach(message -> findings.add(error(message)));
+        for (Path file : new LocalInstance(base).list("deploy")) {
+            if (file.toString().endsWith(".cfg")) {
+                findings.add(warning(file + " is ignored; settings are read only from etc/"));
+            }
+        }
         try {
             List<Path> bundles = launcher.bundles();
             try (var loader = new BundleClassLoader(environment.home(), bundles)) {
