@@ -24,7 +24,7 @@ async def register(session, _):
         if not isinstance(product, str) or len(product) > 100:
             raise ApplicationError('wamp.error.invalid_argument', 'A product is a text of up to 100 characters')
         customer = details.caller_authrole
-        if customer in ('customers', 'default'):
+        if customer == 'default':
             raise ApplicationError('wamp.error.not_authorized', 'The role of the caller is not a customer')
         await session.publish(f'com.example.orders.{escape(customer)}', options=PublishOptions(acknowledge=True),
                               customer=customer, user=details.caller_authid, product=product)

@@ -24,6 +24,7 @@ addEventListener('error', showError);
 addEventListener('unhandledrejection', ({ reason }) => showError(reason));
 
 const login = browserLogin({ issuer: '/login', clientId: 'web' });
+byId('logout').onclick = () => login.logOut();
 const client = await connect({ url: '/ws', realm: 'orders', login, onStatus });
 const room = client.userUri('com.example.orders.{group}');
 
@@ -44,7 +45,6 @@ async function followOrders() {
 }
 
 document.querySelector('h1').textContent = `Orders of ${client.authrole}`;
-byId('logout').onclick = () => login.logOut();
 product.form.onsubmit = (event) => {
   event.preventDefault();
   byId('error').textContent = '';

@@ -360,7 +360,7 @@ class AuthenticationRecordTest {
                         List.of("banned", "ops", "staff"));
         Identity admitted = login(A, guest, "ops", "staff");
 
-        assertThat(admitted.authrole()).isEqualTo("ops");
+        assertThat(admitted.activeRoles()).containsExactly("ops", "staff");
         assertThat(isAdmin(A, admitted)).isFalse();
     }
 

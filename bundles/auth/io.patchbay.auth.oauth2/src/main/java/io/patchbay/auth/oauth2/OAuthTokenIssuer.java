@@ -194,7 +194,11 @@ public final class OAuthTokenIssuer implements AccessTokens, ManagementProcedure
         List<String> bound = Objects.requireNonNullElse(binding.roleLimit(realm), account.groups());
         Set<String> current = authority.expandGroups(realm, account.groups());
         return Scopes.narrow(
-                authority, realm, bound.stream().filter(current::contains).toList(), scopes);
+                authority,
+                realm,
+                account,
+                bound.stream().filter(current::contains).toList(),
+                scopes);
     }
 
     private CompletionStage<Optional<TokenResponse>> issueTokens(

@@ -1,6 +1,7 @@
 package io.patchbay.auth.oauth2;
 
 import io.patchbay.spi.token.AccessTokens.InvalidScopeException;
+import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.spi.token.TokenAuthority;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.LetterCase;
@@ -17,18 +18,23 @@ final class Scopes {
     private Scopes() {}
 
     /**
-     * Returns the requested scopes that are among the roles or their parent groups, or all roles if
-     * no restriction was requested.
+     * Returns the requested scopes that are among the roles and the user's own groups, or all roles
+     * if no restriction was requested.
      *
      * @throws InvalidScopeException if a restriction was requested and no role satisfies it
      */
     static List<String> narrow(
-            TokenAuthority authority, Uri realm, List<String> roles, List<String> scopes) {
+            TokenAuthority authority,
+            Uri realm,
+            TokenAccount account,
+            List<String> roles,
+            List<String> scopes) {
         List<String> requested = scopes.stream().map(LetterCase::lower).toList();
         List<String> granted =
                 requested.stream()
                         .distinct()
-                        .filter(authority.expandGroups(realm, roles)::contains)
+                        .filter(authority.ownGroups(realm, account.groups())::contains)
+                        .filter(roles::contains)
                         .toList();
         if (!granted.isEmpty()) {
             return granted;

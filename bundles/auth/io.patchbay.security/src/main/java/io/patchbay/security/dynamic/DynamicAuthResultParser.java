@@ -2,7 +2,6 @@ package io.patchbay.security.dynamic;
 
 import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.ScramKey;
-import io.patchbay.api.session.Identity;
 import io.patchbay.security.password.Kdf;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.wamp.Dict;
@@ -67,15 +66,8 @@ record DynamicAuthResultParser(Uri realm, @Nullable String authid, @Nullable Str
         return names.stream().map(DynamicAuthResultParser::role).distinct().toList();
     }
 
-    /**
-     * Keeps the spelling, which applications compare, except for roles that the router compares.
-     */
     private static String role(@Nullable Object value) {
-        String role = name("'role' or 'roles'", value);
-        String normalized = PrincipalNames.normalize(role);
-        return normalized.equals(PrincipalNames.ANONYMOUS) || normalized.equals(Identity.TRUSTED)
-                ? normalized
-                : role;
+        return PrincipalNames.normalize(name("'role' or 'roles'", value));
     }
 
     /** Parses the WAMP-CRA key. With a salt, the secret is the derived key in Base64. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Session permissions that require both a grant and the approval of every applicable authorizer.
  *
  * @param realmAuthorizer the authorizer of all sessions, or {@code null}
- * @param roleAuthorizers the authorizers of the session's roles
+ * @param roleAuthorizers the authorizers of all the user's groups, whether or not they are active
  */
 record DynamicPermissions(
         AccountPermissions granted,

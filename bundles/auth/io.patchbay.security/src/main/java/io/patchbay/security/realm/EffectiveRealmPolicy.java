@@ -148,13 +148,13 @@ public final class EffectiveRealmPolicy {
         return state.realm().dynamicAuth();
     }
 
-    /** Returns the authorizers of the given roles and of their parent groups. */
-    List<Uri> roleAuthorizers(Supplier<List<String>> activeRoles) {
+    /** Returns the authorizers of the given groups, which inherit them as they do denials. */
+    List<Uri> roleAuthorizers(Supplier<List<String>> groups) {
         if (roleAuthorizers.isEmpty()) {
             return List.of();
         }
-        var roles = new HashSet<>(activeRoles.get());
-        roles.addAll(expandGroups(roles));
+        var roles = new HashSet<>(groups.get());
+        roles.addAll(GroupMembershipGraph.expand(roles, this::groupForDenials));
         return roleAuthorizers.entrySet().stream()
                 .filter(entry -> roles.contains(entry.getKey()))
                 .map(Map.Entry::getValue)
@@ -201,13 +201,20 @@ public final class EffectiveRealmPolicy {
         return GroupMembershipGraph.expand(names, this::group);
     }
 
-    /**
-     * Returns the roles in {@code limit} that the user still has, or its groups if there is no
-     * limit.
-     */
-    public List<String> roles(Account account, @Nullable List<String> limit) {
-        List<String> own = account.user().groups();
-        return limit == null ? own : limit.stream().filter(expandGroups(own)::contains).toList();
+    /** Returns the given groups without those that are ancestors of another of them. */
+    public Set<String> ownGroups(List<String> listed) {
+        if (listed.size() <= 1) {
+            return Set.copyOf(listed);
+        }
+        List<String> parents =
+                listed.stream()
+                        .map(this::group)
+                        .filter(Objects::nonNull)
+                        .flatMap(group -> group.groups().stream())
+                        .toList();
+        var own = new HashSet<>(listed);
+        expandGroups(parents).forEach(own::remove);
+        return own;
     }
 
     /** Returns the named group, or {@code null} if it does not exist. */
@@ -272,8 +279,17 @@ public final class EffectiveRealmPolicy {
         GroupMembershipGraph.expand(roles.memberGroups(), this::groupForDenials).stream()
                 .filter(name -> !activeGroups.contains(name))
                 .forEach(name -> collect(RoleNameFormat.group(name), inactive));
+        Set<String> own = ownGroups(roles.memberGroups());
+        // Most users list no ancestor, and their cached permissions can share the list.
+        List<String> names =
+                own.size() == roles.memberGroups().size()
+                        ? roles.memberGroups()
+                        : own.stream().sorted().toList();
         return new CompiledPermissions(
-                active, inactive, new OwnGroups(roles, this::expandGroups), uris);
+                active,
+                inactive,
+                new OwnGroups(names, roles.activeGroups(), this::expandGroups),
+                uris);
     }
 
     private void collect(String role, RoleIndexes target) {

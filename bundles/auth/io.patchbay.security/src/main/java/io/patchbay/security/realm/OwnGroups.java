@@ -13,22 +13,22 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The groups for which {@code {group}} can stand: those that list the user as a member. Their
- * parents are excluded, because a client can choose a parent as its role, and shares it with the
- * members of other groups. Thread-safe.
+ * The groups for which {@code {group}} can stand; see {@link SessionRoles#own}. Thread-safe.
  *
+ * @param active the active groups of the session
  * @param expansion returns the given groups and their transitive parents
  */
-record OwnGroups(RoleSet roles, Function<List<String>, Set<String>> expansion) {
-    static final OwnGroups NONE = new OwnGroups(RoleSet.ANONYMOUS, names -> Set.of());
+record OwnGroups(
+        List<String> names, List<String> active, Function<List<String>, Set<String>> expansion) {
+    static final OwnGroups NONE = new OwnGroups(List.of(), List.of(), groups -> Set.of());
 
     boolean isEmpty() {
-        return roles.memberGroups().isEmpty();
+        return names.isEmpty();
     }
 
     /** Returns the first group whose URI component passes a test, or {@code null}. */
     @Nullable String find(Predicate<String> component) {
-        return roles.memberGroups().stream()
+        return names.stream()
                 .filter(name -> component.test(Uri.toComponent(name)))
                 .findFirst()
                 .orElse(null);
@@ -40,7 +40,7 @@ record OwnGroups(RoleSet roles, Function<List<String>, Set<String>> expansion) {
      * another cannot edit both. A denial applies to every group.
      */
     Predicate<CompiledGrant> grantsFor(String group) {
-        if (!roles.activeGroups().contains(group)) {
+        if (!active.contains(group)) {
             return CompiledGrant::denies;
         }
         Set<String> parents = expansion.apply(List.of(group));

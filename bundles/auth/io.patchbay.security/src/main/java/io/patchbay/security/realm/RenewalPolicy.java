@@ -46,7 +46,7 @@ public final class RenewalPolicy {
         if (next.expiresAt() <= now || next.expiresAt() >= Authentication.NO_EXPIRY) {
             return refuse("the credential has expired or has no expiry");
         }
-        List<String> roles = security.activeRoles(policy, current);
+        List<String> roles = security.roles(policy, current).active();
         if (!security.effectiveRoles(fresh).containsAll(roles)) {
             return refuse("the credential lacks a role of the session");
         }

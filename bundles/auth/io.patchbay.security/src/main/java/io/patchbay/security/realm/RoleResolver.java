@@ -9,7 +9,6 @@ import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordLimits;
 import io.patchbay.spi.realm.JoinDecision;
-import io.patchbay.spi.token.TokenAccount;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -17,12 +16,12 @@ import io.patchbay.wamp.WampError;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Resolves the roles of an authenticated client. Thread-safe.
@@ -30,8 +29,6 @@ import java.util.Set;
  * @param details {@code HELLO.Details}, in which the client may request a subset of its roles
  */
 record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict details) {
-    private static final String DEFAULT_ROLE = "default";
-
     /**
      * Drops the roles that an issuer asserted but that name no group of the realm, because a
      * directory lists hundreds of groups that concern other applications. Returns empty if none
@@ -65,17 +62,33 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
 
     /** Resolves the roles of a user of the realm. */
     JoinDecision resolveUser(Account account, Authentication verified) {
-        List<String> permitted = policy.roles(account, verified.roleLimit());
-        Set<String> memberGroups = policy.expandGroups(permitted);
+        SessionRoles permitted =
+                SessionRoles.of(policy, account.user().groups())
+                        .limit(policy, verified.roleLimit());
+        return choose(permitted, roles -> admitUser(account, verified, roles));
+    }
+
+    /**
+     * Admits the client with the roles that it has requested, or with all if it has requested none.
+     */
+    private JoinDecision choose(
+            SessionRoles permitted, Function<SessionRoles, JoinDecision> admission) {
         List<String> requested = requestedRoles();
+        Set<String> selectable = permitted.selectable();
         for (String role : requested) {
-            if (!memberGroups.contains(role)) {
-                return noSuchRole(role);
+            if (!selectable.contains(role)) {
+                return mayOverrideAuthrole()
+                        ? admission.apply(permitted)
+                        : noSuchRole(role, permitted);
             }
         }
-        List<String> activeRoles = requested.isEmpty() ? permitted : requested;
+        return admission.apply(requested.isEmpty() ? permitted : permitted.withActive(requested));
+    }
+
+    private JoinDecision admitUser(Account account, Authentication verified, SessionRoles roles) {
+        List<String> activeRoles = roles.active();
         boolean isRestricted =
-                !requested.isEmpty() || !permitted.containsAll(account.user().groups());
+                !requestedRoles().isEmpty() || !activeRoles.containsAll(roles.listed());
         List<Map<String, Object>> metas = metas(account, policy.expandGroups(activeRoles));
         if (!RecordLimits.SESSION_META.allows(metas)) {
             return new JoinDecision.Rejected(
@@ -86,7 +99,7 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
         return new JoinDecision.Admitted(
                 new Identity(
                         account.username(),
-                        authroleOf(activeRoles),
+                        roles.authrole(),
                         authenticated.authmethod(),
                         Identity.REALM_USER,
                         extra(merge(metas), activeRoles),
@@ -97,15 +110,15 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
     /**
      * Returns the identity of an admitted user with other active roles, and their meta if it fits.
      */
-    Identity withRoles(Account account, List<String> activeRoles) {
-        if (!authenticated.authextra().has("x_authroles")
-                || authenticated.activeRoles().equals(activeRoles)) {
+    Identity withRoles(Account account, SessionRoles roles) {
+        List<String> activeRoles = roles.active();
+        if (!authenticated.authextra().has("x_authroles") || hasRoles(roles)) {
             return authenticated;
         }
         List<Map<String, Object>> metas = metas(account, policy.expandGroups(activeRoles));
         return new Identity(
                 authenticated.authid(),
-                authroleOf(activeRoles),
+                roles.authrole(),
                 authenticated.authmethod(),
                 authenticated.authprovider(),
                 extra(
@@ -115,13 +128,25 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                 authenticated.authentication());
     }
 
-    /** The OAuth 2 groups say how a user may log in, which must not change what callees see. */
-    private static String authroleOf(List<String> roles) {
-        List<String> candidates = new ArrayList<>(roles);
-        if (roles.size() > 1) {
-            candidates.removeAll(List.of(TokenAccount.OWNERS_GROUP, TokenAccount.CLIENTS_GROUP));
+    /** Returns the identity of a client that is not a realm user with other roles. */
+    Identity withRoles(SessionRoles roles) {
+        if (hasRoles(roles)) {
+            return authenticated;
         }
-        return candidates.size() == 1 ? candidates.getFirst() : DEFAULT_ROLE;
+        String authrole = roles.authrole();
+        return new Identity(
+                authenticated.authid(),
+                authrole,
+                authenticated.authmethod(),
+                authenticated.authprovider(),
+                authenticated.authextra(),
+                roles.active().equals(List.of(authrole)) ? List.of() : roles.active(),
+                authenticated.authentication());
+    }
+
+    private boolean hasRoles(SessionRoles roles) {
+        return authenticated.activeRoles().equals(roles.active())
+                && authenticated.authrole().equals(roles.authrole());
     }
 
     /**
@@ -129,17 +154,8 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
      * authentication method.
      */
     JoinDecision resolveExternal(Uri realm) {
-        List<String> roles = authenticated.activeRoles();
-        var requested = new ArrayList<String>();
-        var byName = new HashMap<String, String>();
-        roles.forEach(name -> byName.putIfAbsent(PrincipalNames.normalize(name), name));
-        for (String role : requestedRoles()) {
-            Optional<String> assigned = Optional.ofNullable(byName.get(role));
-            if (assigned.isEmpty() && !mayOverrideAuthrole()) {
-                return noSuchRole(role);
-            }
-            assigned.ifPresent(requested::add);
-        }
+        SessionRoles asserted = SessionRoles.of(policy, assertedGroups());
+        List<String> roles = asserted.listed();
         Authentication claimed = authenticated.authentication();
         var verified =
                 claimed == null
@@ -147,19 +163,21 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                         : new Authentication(
                                         realm, "", "", roles, claimed.expiresAt(), claimed.token())
                                 .withClient(claimed.client());
-        if (requested.isEmpty()) {
-            return new JoinDecision.Admitted(authenticated.withAuthentication(verified));
-        }
-        String authrole = authenticated.authrole();
-        return new JoinDecision.Admitted(
-                new Identity(
-                        authenticated.authid(),
-                        requested.contains(authrole) ? authrole : requested.get(0),
-                        authenticated.authmethod(),
-                        authenticated.authprovider(),
-                        authenticated.authextra(),
-                        requested,
-                        verified));
+        return choose(
+                asserted,
+                chosen ->
+                        new JoinDecision.Admitted(withRoles(chosen).withAuthentication(verified)));
+    }
+
+    /**
+     * An anonymous client has no groups, so a client must not choose between that role and others.
+     */
+    private List<String> assertedGroups() {
+        List<String> groups = PrincipalNames.normalize(authenticated.activeRoles());
+        return groups.contains(PrincipalNames.ANONYMOUS)
+                        || authenticated.authrole().equals(PrincipalNames.ANONYMOUS)
+                ? List.of(PrincipalNames.ANONYMOUS)
+                : groups;
     }
 
     /** A dynamic authenticator sees the requested {@code authrole} and may assign another. */
@@ -168,9 +186,12 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                 && details.strings("x_authroles").isEmpty();
     }
 
-    private static JoinDecision noSuchRole(String role) {
-        return new JoinDecision.Rejected(
-                WampError.NO_SUCH_ROLE, "role '" + role + "' is not assigned to this client");
+    private JoinDecision noSuchRole(String role, SessionRoles permitted) {
+        String reason =
+                policy.expandGroups(permitted.active()).contains(role)
+                        ? "cannot be chosen, because the client belongs to one of its subgroups"
+                        : "is not assigned to this client";
+        return new JoinDecision.Rejected(WampError.NO_SUCH_ROLE, "role '" + role + "' " + reason);
     }
 
     /** Returns the requested roles, or an empty list to activate all roles. */
@@ -186,7 +207,9 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
     }
 
     private static boolean meansAllRoles(String role) {
-        return role.isEmpty() || role.equals(PrincipalNames.ALL) || role.equals(DEFAULT_ROLE);
+        return role.isEmpty()
+                || role.equals(PrincipalNames.ALL)
+                || role.equals(SessionRoles.DEFAULT_ROLE);
     }
 
     private Dict extra(Map<String, Object> meta, List<String> activeRoles) {

@@ -282,24 +282,9 @@ public final class StoredRealmSecurity implements RealmSecurity {
                 new TokenBinding.Issuer(
                         uri,
                         verified.account(),
-                        currentRoles(currentPolicy, identity, account),
+                        SessionRoles.ofUser(currentPolicy, identity, account).active(),
                         !identity.roles().isEmpty());
         return Optional.of(new TokenBinding(credentials, issuer));
-    }
-
-    private static @Nullable List<String> roleLimit(Identity identity) {
-        Authentication verified = identity.authentication();
-        return verified == null ? null : verified.roleLimit();
-    }
-
-    private static List<String> currentRoles(
-            EffectiveRealmPolicy policy, Identity identity, Account account) {
-        List<String> permitted = policy.roles(account, roleLimit(identity));
-        return identity.roles().isEmpty()
-                ? permitted
-                : identity.roles().stream()
-                        .filter(policy.expandGroups(permitted)::contains)
-                        .toList();
     }
 
     /**
@@ -334,7 +319,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
     private JoinDecision decideJoin(Identity authenticated, Dict details) {
         if (authenticated.authrole().equals(Identity.TRUSTED)
-                || authenticated.roles().contains(Identity.TRUSTED)) {
+                || PrincipalNames.normalize(authenticated.activeRoles())
+                        .contains(Identity.TRUSTED)) {
             return JoinDecision.AUTHENTICATION_FAILED;
         }
         var roleResolver = new RoleResolver(currentPolicy, authenticated, details);
@@ -390,7 +376,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
                         ? userSessionPermissions(policy, identity)
                         : externalSessionPermissions(policy, identity);
         Uri realmAuthorizer = policy.dynamicAuth().authorizer();
-        List<Uri> roleAuthorizers = policy.roleAuthorizers(() -> activeRoles(policy, identity));
+        List<Uri> roleAuthorizers = policy.roleAuthorizers(() -> roles(policy, identity).listed());
         return realmAuthorizer == null && roleAuthorizers.isEmpty()
                 ? granted
                 : new DynamicPermissions(
@@ -402,17 +388,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
                         granted.identity());
     }
 
-    List<String> activeRoles(EffectiveRealmPolicy policy, Identity identity) {
+    SessionRoles roles(EffectiveRealmPolicy policy, Identity identity) {
         return identity.authprovider().equals(Identity.REALM_USER)
                 ? account(identity)
-                        .map(account -> currentRoles(policy, identity, account))
-                        .orElse(List.of())
-                : externalRoles(identity);
-    }
-
-    private static List<String> externalRoles(Identity identity) {
-        return PrincipalNames.normalize(
-                identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles());
+                        .map(account -> SessionRoles.ofUser(policy, identity, account))
+                        .orElse(SessionRoles.NONE)
+                : SessionRoles.ofExternal(policy, identity);
     }
 
     private GrantedPermissions externalSessionPermissions(
@@ -423,7 +404,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
         CompiledPermissions granted = externalPermissions(policy, identity);
         return new GrantedPermissions(
                 this,
-                identity,
+                withCurrentRoles(policy, identity),
                 policy.reference(granted.shared()),
                 granted.user(),
                 isRevocable ? epochs : null,
@@ -438,11 +419,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (identity.authrole().equals(PrincipalNames.ANONYMOUS)) {
             return policy.permissions(RoleSet.ANONYMOUS).forUser(identity.authid());
         }
-        List<String> roles = externalRoles(identity);
-        List<String> limit = roleLimit(identity);
-        return policy.permissions(
-                        "", roles, limit == null ? roles : PrincipalNames.normalize(limit))
-                .forUser(identity.authid());
+        SessionRoles roles = SessionRoles.ofExternal(policy, identity);
+        return policy.permissions("", roles.active(), roles.listed()).forUser(identity.authid());
     }
 
     /** Returns the grants that decide a permission of an identity, ignoring dynamic authorizers. */
@@ -462,7 +440,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
     /** Returns the active groups of an identity, including their ancestors. */
     public List<String> effectiveRoles(Identity identity) {
         EffectiveRealmPolicy policy = currentPolicy;
-        var roles = new TreeSet<>(activeRoles(policy, identity));
+        var roles = new TreeSet<>(roles(policy, identity).active());
         roles.addAll(policy.expandGroups(roles));
         return List.copyOf(roles);
     }
@@ -491,8 +469,14 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
     private Identity withCurrentRoles(EffectiveRealmPolicy policy, Identity identity) {
         var resolver = new RoleResolver(policy, identity, Dict.EMPTY);
+        if (!identity.authprovider().equals(Identity.REALM_USER)) {
+            // A session that a bundle has opened without a login keeps the role that it was given.
+            return identity.authentication() == null
+                    ? identity
+                    : resolver.withRoles(SessionRoles.ofExternal(policy, identity));
+        }
         return account(identity)
-                .map(user -> resolver.withRoles(user, currentRoles(policy, identity, user)))
+                .map(user -> resolver.withRoles(user, SessionRoles.ofUser(policy, identity, user)))
                 .orElse(identity);
     }
 
@@ -501,9 +485,8 @@ public final class StoredRealmSecurity implements RealmSecurity {
         if (account.isEmpty()) {
             return CompiledPermissions.NONE;
         }
-        List<String> memberGroups = account.get().user().groups();
-        List<String> activeGroups = currentRoles(policy, identity, account.get());
-        return policy.permissions(identity.authid(), activeGroups, memberGroups)
+        SessionRoles roles = SessionRoles.ofUser(policy, identity, account.get());
+        return policy.permissions(identity.authid(), roles.active(), roles.listed())
                 .forUser(account.get().username());
     }
 

@@ -245,6 +245,14 @@ public class StoredTokenAuthority implements TokenAuthority {
     }
 
     @Override
+    public Set<String> ownGroups(Uri realm, List<String> groups) {
+        return directory
+                .find(realm)
+                .map(security -> security.policy().ownGroups(groups))
+                .orElse(Set.of());
+    }
+
+    @Override
     public Optional<Uri> ssoRealm(Uri realm) {
         return directory.find(realm).map(security -> security.policy().ssoRealm());
     }

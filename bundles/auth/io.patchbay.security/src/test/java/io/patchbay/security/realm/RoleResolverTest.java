@@ -93,13 +93,10 @@ class RoleResolverTest {
     }
 
     @Test
-    void allowsRequestingParentGroupAsRole() {
-        Identity joe = join("joe", Dict.of("x_authroles", List.of("staff", "shop")));
+    void explainsWhyParentGroupCannotBeRequested() {
+        var rejected = (JoinDecision.Rejected) authorizeJoin("joe", Dict.of("authrole", "staff"));
 
-        assertThat(joe.roles()).containsExactly("staff", "shop");
-        assertThat(joe.authrole()).isEqualTo("default");
-        assertThat(mayCall(joe, "com.ops")).isFalse();
-        assertThat(mayCall(joe, "com.shop")).isTrue();
+        assertThat(rejected.message()).contains("'staff'", "belongs to one of its subgroups");
     }
 
     @Test

@@ -340,6 +340,15 @@ class OAuthTokenIssuerTest {
     }
 
     @Test
+    void scopeCannotChooseTheParentOfAnotherGroup() {
+        fixture.loadRealms(REALMS.replace("\"ops\"}", "\"ops\", \"groups\": [\"staff\"]}"));
+
+        assertThat(grant(scopes("ops", "staff")).scope()).isEqualTo("ops");
+        assertThatThrownBy(() -> grant(scopes("staff")))
+                .hasCauseInstanceOf(InvalidScopeException.class);
+    }
+
+    @Test
     void rejectsGrantWithoutAnyRequestedScope() {
         assertThatThrownBy(() -> grant(scopes("openid", "admins")))
                 .hasCauseInstanceOf(InvalidScopeException.class);

@@ -68,7 +68,8 @@ public record Identity(
     /**
      * Returns the identity of a client whose roles an external provider has asserted.
      *
-     * @param roles at least one role; the first becomes the {@code authrole}
+     * @param roles at least one role; the realm derives the final {@code authrole} from them when
+     *     it admits the client
      */
     public static Identity ofExternal(
             String authid, List<String> roles, String authmethod, String authprovider) {

@@ -109,6 +109,12 @@ public interface TokenAuthority {
     /** Returns those of the groups that exist, with their direct and indirect parents. */
     Set<String> expandGroups(Uri realm, List<String> groups);
 
+    /**
+     * Returns the given groups without those that are ancestors of another of them. A client can
+     * choose only among these. Empty if the realm does not exist.
+     */
+    Set<String> ownGroups(Uri realm, List<String> groups);
+
     /** Returns the SSO realm to which the realm's new users can be linked. */
     Optional<Uri> ssoRealm(Uri realm);
 

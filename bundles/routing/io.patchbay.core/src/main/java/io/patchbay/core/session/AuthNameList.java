@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A client-supplied list of authids or authroles. Matching ignores case for a realm's own users and
- * groups, and is case-sensitive for other authentication providers.
+ * A client-supplied list of authids or authroles. Matching ignores the case of roles and of a
+ * realm's own users. The authids of other providers are case-sensitive.
  *
  * @param names the names as supplied
  */
@@ -32,9 +32,12 @@ public record AuthNameList(Set<String> names, Set<String> lowerCaseNames) {
 
     /** Returns whether the list contains any of the identity's roles, as reported in WELCOME. */
     public boolean hasRole(Identity identity) {
-        Set<String> listed = namesFor(identity);
-        return listed.contains(identity.authrole())
-                || identity.activeRoles().stream().anyMatch(listed::contains);
+        return isRole(identity.authrole())
+                || identity.activeRoles().stream().anyMatch(this::isRole);
+    }
+
+    private boolean isRole(String role) {
+        return lowerCaseNames.contains(role) || names.contains(role);
     }
 
     private Set<String> namesFor(Identity identity) {

@@ -165,7 +165,7 @@ class DynamicAuthenticationTest {
 
         Message.Welcome welcome = client.next(Message.Welcome.class);
         assertThat(welcome.details().string("authid")).isEqualTo("joe");
-        assertThat(welcome.details().string("authrole")).isEqualTo("Staff");
+        assertThat(welcome.details().string("authrole")).isEqualTo("default");
         assertThat(welcome.details().dict("authextra").asMap()).isEqualTo(Map.of("lang", "en"));
         client.subscribe("com.staff.news");
     }

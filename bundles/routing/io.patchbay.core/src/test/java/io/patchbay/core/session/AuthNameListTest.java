@@ -28,11 +28,11 @@ class AuthNameListTest {
     }
 
     @Test
-    void isCaseSensitiveForOtherProviders() {
+    void onlyAuthidsOfOtherProvidersAreCaseSensitive() {
         Identity external = new Identity("alice", "staff", "test", "elsewhere", Dict.EMPTY);
 
         assertThat(LIST.hasPrincipal(external)).isFalse();
-        assertThat(LIST.hasRole(external)).isFalse();
+        assertThat(LIST.hasRole(external)).isTrue();
     }
 
     @Test
