@@ -269,6 +269,8 @@ class RecoveryGuidesIT {
         run(n1, "realm update realm1 --set 'history=[]'");
         String list = section.command("detached list");
         eventually().until(() -> run(n2, list).lines().filter(it -> it.contains(id)).count() == 2);
+        assertThat(Cli.of(n1.base()).expect(1, "cluster decommission n2").err())
+                .contains("is detached");
         run(n2, purge);
         eventually().until(() -> run(n1, list).isBlank());
     }

@@ -297,6 +297,11 @@ public final class SecurityComponent
     }
 
     @Override
+    public Optional<Boolean> isDeleted(Uri realm, long generation) {
+        return directory.isDeleted(realm, generation);
+    }
+
+    @Override
     public ListenerRegistration watch(Listener listener) {
         return directory.watch(listener);
     }

@@ -107,6 +107,9 @@ public final class BridgeComponent
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ManagementEvents events;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile @Nullable RealmDirectory realms;
+
     @Activate
     public BridgeComponent(
             BundleContext bundle,
@@ -146,6 +149,7 @@ public final class BridgeComponent
                                 sessions,
                                 replicator),
                         new ConverterRegistry(base, secretResolver, this::connectorTimeout));
+        context.data().catalog().setRealmDeletions(this::isRealmDeleted);
         this.bridges = new LinkAndMappingManager(context, secretResolver, this::connectorTimeout);
         var validator = new SpecValidator(bridges, secretResolver);
         this.configuration =
@@ -166,6 +170,10 @@ public final class BridgeComponent
 
     private boolean isRoutingReady() {
         return controller.isRoutingReady();
+    }
+
+    private Optional<Boolean> isRealmDeleted(Uri realm, long generation) {
+        return Optional.ofNullable(realms).flatMap(it -> it.isDeleted(realm, generation));
     }
 
     private Duration connectorTimeout() {

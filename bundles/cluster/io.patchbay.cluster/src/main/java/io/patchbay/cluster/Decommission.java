@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Takes this node out of the cluster: announces that it is leaving, waits for each {@link
@@ -140,7 +141,8 @@ final class Decommission implements AutoCloseable {
                 checkMembership()
                         .or(() -> checkEnoughRemain(remaining(peers)))
                         .or(() -> describeUnreachable(peers).stream().findFirst())
-                        .or(this::checkHolders);
+                        .or(this::checkHolders)
+                        .or(() -> checkStoredData(peers));
         if (refusal.isPresent()) {
             throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
@@ -153,6 +155,20 @@ final class Decommission implements AutoCloseable {
 
     private Optional<String> checkHolders() {
         return holders.stream().flatMap(holder -> holder.refusalToLeave().stream()).findFirst();
+    }
+
+    /** Finds data that no wait would move: it is detached, or its holder does not answer. */
+    private Optional<String> checkStoredData(Set<String> peers) {
+        return Stream.of(DataHolder.Kind.values())
+                .flatMap(kind -> ask(kind, holder -> describeDetached(holder, peers)).stream())
+                .findFirst();
+    }
+
+    private static CompletionStage<List<String>> describeDetached(
+            DataHolder holder, Set<String> peers) {
+        return holder.checkCopies()
+                .poll(peers)
+                .thenApply(all -> all.stream().filter(DataCatalog::describesDetachedData).toList());
     }
 
     /** Idempotent. Throws {@link WampException} if it is too late. */

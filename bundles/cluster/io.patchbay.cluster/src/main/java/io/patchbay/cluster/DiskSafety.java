@@ -102,7 +102,7 @@ final class DiskSafety implements AutoCloseable {
         }
         // A round that has left out detached data does not cover it once it is restored.
         return new Answer(
-                question <= endedRounds ? 0 : question,
+                question <= endedRounds ? begunRounds + 1 : question,
                 missing.isEmpty() ? List.of("the check has not finished yet") : missing);
     }
 

@@ -186,6 +186,9 @@ class DecommissionTest {
                         .resolve(kind.name().toLowerCase(Locale.ROOT)),
                 "damaged");
         assertStays("does not run");
+
+        decommission.cancel();
+        assertRefused(decommission::start, "does not run");
     }
 
     @Test
@@ -263,7 +266,7 @@ class DecommissionTest {
     }
 
     @Test
-    void detachedDataIsNotSafeButDelaysNoRound() {
+    void detachedDataIsNotSafeAndPreventsLeavingButDelaysNoRound() {
         node.reachable.add(node.self());
         String detached = "the history of a is detached; restore its owner";
         decommission.holders.addFirst(
@@ -281,6 +284,9 @@ class DecommissionTest {
             safety.step();
 
             assertThat(answer.resultNow().missing()).containsExactly(detached);
+            assertRefused(decommission::start, detached);
+            assertThat(decommission.state()).isEqualTo(Decommission.State.MEMBER);
+            assertThat(answer.resultNow().question()).as("the next round").isEqualTo(2);
             assertThat(unreplicatedProblems()).isEmpty();
         }
     }
@@ -382,5 +388,16 @@ class DecommissionTest {
         decommission.step();
         restart();
         assertThat(decommission.state()).isEqualTo(Decommission.State.REMOVED);
+    }
+
+    @Test
+    void startsWhileDataIsStillBeingCopied() {
+        var holder = new StoredData();
+        holder.stored = 1;
+        decommission.holders.addFirst(holder);
+
+        decommission.start();
+
+        assertThat(decommission.state()).isEqualTo(Decommission.State.LEAVING);
     }
 }

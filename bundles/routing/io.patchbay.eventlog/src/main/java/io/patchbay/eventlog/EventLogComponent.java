@@ -10,11 +10,13 @@ import io.patchbay.spi.cluster.ClusterProtocol;
 import io.patchbay.spi.cluster.DataHolder;
 import io.patchbay.spi.cluster.Node;
 import io.patchbay.spi.history.EventLogs;
+import io.patchbay.spi.realm.RealmDirectory;
 import io.patchbay.spi.store.MergeRule;
 import io.patchbay.spi.store.Store;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.concurrent.Handover;
 import io.patchbay.support.reload.LiveSettings;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -35,6 +37,7 @@ import java.util.Collection;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +65,9 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     private @Nullable ServiceRegistration<EventLogs> registration;
     private @Nullable ServiceRegistration<ReadyCheck> readyCheck;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile @Nullable RealmDirectory realms;
+
     @Activate
     public EventLogComponent(
             BundleContext bundle, Map<String, Object> properties, @Reference Store store) {
@@ -81,6 +87,7 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
     /** Registers the services by hand, because they must be withdrawn in a certain order. */
     @Activate
     void activate(BundleContext bundle) {
+        service.catalog().setRealmDeletions(this::isRealmDeleted);
         service.start();
         readyCheck =
                 bundle.registerService(
@@ -100,6 +107,10 @@ public final class EventLogComponent implements ManagementProcedures, MetricSour
         } catch (IOException e) {
             return UUID.randomUUID().toString();
         }
+    }
+
+    private Optional<Boolean> isRealmDeleted(Uri realm, long generation) {
+        return Optional.ofNullable(realms).flatMap(it -> it.isDeleted(realm, generation));
     }
 
     @Modified

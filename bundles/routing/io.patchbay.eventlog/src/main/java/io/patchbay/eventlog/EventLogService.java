@@ -346,7 +346,10 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
         String dataId = currentDataId(id);
         boolean wasDetached =
                 catalog.attach(
-                        dataId, id.realm().toString(), id.match().wireName() + " " + id.uri());
+                        dataId,
+                        id.realm().toString(),
+                        id.generation(),
+                        id.match().wireName() + " " + id.uri());
         var log = new EventLog(id, dataId, wasDetached, rule, context, catalog);
         logs.put(id, log);
         logsByKey.put(log.key(), log);
@@ -686,6 +689,10 @@ public final class EventLogService implements EventLogs, ClusterProtocol {
                                         prefix ->
                                                 forward(subscriptions.delete(prefix + id), result),
                                         () -> result.complete(false)));
+    }
+
+    DataCatalog catalog() {
+        return catalog;
     }
 
     MetricSource metrics() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 class HandoverTest {
@@ -72,7 +73,7 @@ class HandoverTest {
     }
 
     @Test
-    void waitsForDetachedLog() {
+    void waitsForDetachedLogUnlessItsRealmWasDeleted() {
         try (var cluster = new SimulatedCluster(directory, 2, 100, true)) {
             var stored = cluster.nodes.getFirst().publish(1, new byte[1]);
             cluster.settle();
@@ -88,6 +89,12 @@ class HandoverTest {
                             DataCatalog.mayListData(
                                     cluster.nodes.getFirst().directory.resolve("catalog")))
                     .isTrue();
+
+            var leaving = cluster.nodes.getFirst();
+            leaving.service.catalog().setRealmDeletions((realm, generation) -> Optional.of(true));
+            cluster.advance(Duration.ofSeconds(1));
+            assertThat(handOver(cluster)).isEmpty();
+            assertThat(leaving.uncopied(leaving.service.checkCopies())).isEmpty();
         }
     }
 }

@@ -171,6 +171,11 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     }
 
     @Override
+    public Optional<Boolean> isDeleted(Uri realm, long generation) {
+        return repository.isDeleted(realm, generation);
+    }
+
+    @Override
     public synchronized ListenerRegistration watch(Listener listener) {
         listener.onSnapshot(List.<RealmSecurity>copyOf(realms.values()));
         listeners.add(listener);

@@ -200,6 +200,18 @@ public final class SecurityRepository implements RecordView {
                 || RecordView.super.isUnreadableUser(realm, username);
     }
 
+    /** Returns whether a generation of a realm was deleted, or empty if it has no record. */
+    public Optional<Boolean> isDeleted(Uri realm, long generation) {
+        if (corruptIds(RecordId.REALMS).contains(RecordId.realm(realm))) {
+            return Optional.empty(); // each read would log an error
+        }
+        // A later generation proves nothing, because a namesake may have vanished without a marker.
+        return stored.read(RecordId.realm(realm))
+                .map(RecordEnvelope::decodeLineage)
+                .filter(record -> record.lineage().generation() == generation)
+                .map(RecordEnvelope::isDeleted);
+    }
+
     /** Returns the number that distinguishes a realm from deleted realms with the same URI. */
     public long generation(Uri realm) {
         return new CurrentRecords(stored).incarnation(RecordId.realm(realm)).generation();

@@ -6,6 +6,7 @@ import io.patchbay.security.merge.RecordEnvelope;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
+import io.patchbay.testsupport.MemoryStore;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 class RecordWriterTest {
     private record EmptyRecords(String historyId) implements StoredRecords {
@@ -68,5 +70,32 @@ class RecordWriterTest {
         assertThat(createRealm(historyOfCluster("new"), WriteOrigin.USER))
                 .isNotEqualTo(createRealm(historyOfCluster("old"), WriteOrigin.USER))
                 .isNotEqualTo(createRealm(historyOfCluster("old"), WriteOrigin.FILE));
+    }
+
+    @Test
+    void onlyItsOwnMarkerProvesDeletionOfRealm() {
+        var store = new MemoryStore();
+        var repository = new SecurityRepository(store);
+        Uri shop = Uri.of("shop");
+        assertThat(repository.isDeleted(shop, 0)).isEmpty();
+
+        commit(store, it -> it.put(RecordId.realm(shop), Map.of("uri", "shop")));
+        long generation = repository.generation(shop);
+        assertThat(repository.isDeleted(shop, generation)).contains(false);
+
+        commit(store, it -> it.remove(RecordId.realm(shop)));
+        assertThat(repository.isDeleted(shop, generation)).contains(true);
+        assertThat(repository.isDeleted(shop, generation - 1)).isEmpty();
+    }
+
+    private static void commit(Store store, Consumer<RecordTransaction> edit) {
+        var transaction =
+                new RecordTransaction(
+                        StoredRecords.of(store),
+                        WriteOrigin.USER,
+                        InstantSource.system(),
+                        new Random(1));
+        edit.accept(transaction);
+        store.commit(transaction.writes());
     }
 }

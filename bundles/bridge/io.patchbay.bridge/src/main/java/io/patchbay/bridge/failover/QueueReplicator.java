@@ -94,6 +94,8 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
     /** Mappings whose replicas could not be written on this node. */
     private final Set<String> failedMappings = ConcurrentHashMap.newKeySet();
 
+    private volatile Set<String> abandonedMappings = Set.of();
+
     /** The directories of the queues that must have a second copy, open or not, by queue name. */
     private volatile Map<String, Path> requiredQueues = Map.of();
 
@@ -473,7 +475,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
             found.add("the bridge is stopping");
         }
         for (QueueReplica replica : replicas.all()) {
-            if (!replica.isEmpty()
+            if (isNeeded(replica)
                     && (replica.isLeaderDamaged || !follower.isFollowing(replica, running))) {
                 found.add(
                         "the copy of %s: %d bytes, which no running node is known to have"
@@ -677,7 +679,7 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
         // Only its leader knows whether a replica is the last copy, and releases it if not.
         peers.all().stream().filter(QueuePeer::isWritable).forEach(follower::reportReplicas);
         replicas.all().stream()
-                .filter(replica -> !replica.isEmpty())
+                .filter(this::isNeeded)
                 .forEach(
                         replica ->
                                 pending.add(
@@ -693,6 +695,15 @@ public final class QueueReplicator implements ClusterProtocol, AutoCloseable {
             }
         }
         return pending;
+    }
+
+    /** Sets the IDs of the data whose replicas may be lost with this node. */
+    public void setAbandonedMappings(List<String> ids) {
+        abandonedMappings = new HashSet<>(ids);
+    }
+
+    private boolean isNeeded(QueueReplica replica) {
+        return !replica.isEmpty() && !abandonedMappings.contains(replica.queue.mapping());
     }
 
     /** Deletes the replicas of a mapping that does not run. Blocks. */

@@ -123,8 +123,17 @@ public final class MappingData {
     String attach(MappingSpec spec) {
         String id = idOf(spec);
         keys.put(baseKey(spec), DataCatalog.keyOf(id));
-        catalog.attach(id, spec.realm(), spec.name());
+        catalog.attach(id, spec.realm(), generationOf(spec, id), spec.name());
         return id;
+    }
+
+    /** Returns the generation in an ID, which the realm cannot tell while it is missing. */
+    private static long generationOf(MappingSpec spec, String id) {
+        String suffix = DataCatalog.keyOf(id).substring(baseKey(spec).length());
+        if (suffix.isEmpty()) {
+            return 0;
+        }
+        return suffix.matches("@[0-9]{1,18}") ? Long.parseLong(suffix.substring(1)) : -1;
     }
 
     /** See {@link QueueReplicator#setRequiredQueues}. Takes the IDs of the data. */
@@ -149,5 +158,6 @@ public final class MappingData {
     public void sweep(Set<String> used) {
         keys.values().retainAll(used.stream().map(DataCatalog::keyOf).collect(Collectors.toSet()));
         catalog.sweep(used, System.nanoTime());
+        layout.replicator.setAbandonedMappings(catalog.abandonedIds());
     }
 }

@@ -153,7 +153,7 @@ class QueueSafetyTest {
     }
 
     @Test
-    void copyOfStoppedNodeIsNotSafe() throws IOException {
+    void copyOfStoppedNodeIsNotSafeUnlessAbandoned() throws IOException {
         cluster.start("n1").publish(1);
         Member second = cluster.start("n2");
         cluster.advanceSeconds(1);
@@ -165,6 +165,9 @@ class QueueSafetyTest {
                 .singleElement()
                 .asString()
                 .startsWith("the copy of the queue of n1");
+
+        second.replicator().setAbandonedMappings(List.of("orders"));
+        assertThat(second.uncopied(second.replicator().checkCopies())).isEmpty();
     }
 
     @Test

@@ -113,7 +113,7 @@ final class SimulatedCluster {
                             nodeDirectory.resolve("catalog"),
                             NO_DIRECTORIES,
                             InstantSource.system());
-            catalog.attach(MAPPING, "shop", MAPPING);
+            catalog.attach(MAPPING, "shop", 0, MAPPING);
             catalog.sync(store);
             outbox = new DurableOutbox(queue, OWNER, NO_FORMATS);
             deadLetters =

@@ -11,6 +11,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -43,6 +44,17 @@ public interface RealmDirectory {
      */
     default CompletionStage<Boolean> autoCreate(Uri realm, ConnectionInfo client) {
         return CompletableFuture.completedStage(false);
+    }
+
+    /**
+     * Returns whether the store records the deletion of a realm. Does not block.
+     *
+     * @param generation see {@link RealmSecurity#generation}
+     * @return empty if the store has neither that generation nor its deletion marker, for example
+     *     after a restore or after the URI was used again
+     */
+    default Optional<Boolean> isDeleted(Uri realm, long generation) {
+        return Optional.empty();
     }
 
     /** A listener for realm changes. Called by one thread at a time; must not block. */

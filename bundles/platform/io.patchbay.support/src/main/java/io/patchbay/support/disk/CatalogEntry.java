@@ -13,6 +13,12 @@ final class CatalogEntry {
     /** Empty if it is unknown. */
     String realm = "";
 
+    /** The generation of the realm, or -1 if it is unknown. */
+    long generation = -1;
+
+    /** Whether this node has seen the deletion marker of that generation. */
+    boolean isRealmDeleted;
+
     /** The history rule or mapping, or the ID if it is unknown. */
     String owner;
 

@@ -116,6 +116,8 @@ final class CatalogFile {
         var entry = new CatalogEntry(json.getString("id"));
         entry.owner = json.getString("owner");
         entry.realm = json.get("realm").asString("");
+        entry.generation = Long.parseLong(json.get("generation").asString("-1"));
+        entry.isRealmDeleted = json.get("is_realm_deleted").asBoolean(false);
         entry.note = json.get("note").asString("");
         entry.ignoredPurgeMillis = json.get("ignored_purge_ms").asLong();
         entry.detachedMillis = json.get("detached_ms").asLong();
@@ -177,15 +179,17 @@ final class CatalogFile {
     }
 
     private Map<String, Object> toJson(CatalogEntry entry) {
-        return Map.of(
-                "id", entry.id,
-                "realm", entry.realm,
-                "owner", entry.owner,
-                "note", entry.note,
-                "is_complete", lifecycle.isFirstCopyComplete(entry.id),
-                "is_detached", lifecycle.is(entry.id, CopyState.DETACHED),
-                "ignored_purge_ms", entry.ignoredPurgeMillis,
-                "detached_ms", entry.detachedMillis,
-                "kinds", entry.kinds.stream().map(Enum::name).toList());
+        return Map.ofEntries(
+                Map.entry("id", entry.id),
+                Map.entry("realm", entry.realm),
+                Map.entry("generation", Long.toString(entry.generation)),
+                Map.entry("is_realm_deleted", entry.isRealmDeleted),
+                Map.entry("owner", entry.owner),
+                Map.entry("note", entry.note),
+                Map.entry("is_complete", lifecycle.isFirstCopyComplete(entry.id)),
+                Map.entry("is_detached", lifecycle.is(entry.id, CopyState.DETACHED)),
+                Map.entry("ignored_purge_ms", entry.ignoredPurgeMillis),
+                Map.entry("detached_ms", entry.detachedMillis),
+                Map.entry("kinds", entry.kinds.stream().map(Enum::name).toList()));
     }
 }

@@ -4,6 +4,7 @@ import io.patchbay.spi.store.Change;
 import io.patchbay.spi.store.Store;
 import io.patchbay.spi.store.WriteOrigin;
 import io.patchbay.support.disk.Purges.Purge;
+import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,6 +81,7 @@ public final class DataCatalog implements AutoCloseable {
     private final DetachedDataReporter reporter;
     private final Map<CompletableFuture<Void>, String> awaitedDeletions = new ConcurrentHashMap<>();
     private volatile @Nullable Store store;
+    private volatile RealmDeletions deletions = (realm, generation) -> Optional.empty();
     private Map<String, String> storedNotes = Map.of();
     private CompletableFuture<?> repair = CompletableFuture.allOf();
 
@@ -88,6 +90,12 @@ public final class DataCatalog implements AutoCloseable {
 
     /** For how long since the start inherited data has had no owner. */
     private long unclaimedMillis;
+
+    /** See {@link io.patchbay.spi.realm.RealmDirectory#isDeleted}. */
+    @FunctionalInterface
+    public interface RealmDeletions {
+        Optional<Boolean> isDeleted(Uri realm, long generation);
+    }
 
     /** Where a component keeps its data. Called with the lock of the catalog. */
     public interface Layout {
@@ -163,6 +171,38 @@ public final class DataCatalog implements AutoCloseable {
         return entries.keySet().stream().filter(id -> isDetached(id) == areDetached).toList();
     }
 
+    /** Sets where each {@link #sweep} looks up the deleted realms. Does not block. */
+    public void setRealmDeletions(RealmDeletions source) {
+        deletions = source;
+    }
+
+    /**
+     * Returns the IDs of the detached data of deleted realms. It is kept like other detached data,
+     * but may be lost with this node.
+     */
+    public synchronized List<String> abandonedIds() {
+        return entries.values().stream().filter(this::isAbandoned).map(entry -> entry.id).toList();
+    }
+
+    private boolean isAbandoned(CatalogEntry entry) {
+        return entry.isRealmDeleted && isDetached(entry.id);
+    }
+
+    /** Saves the answer, because a new realm with the same URI replaces the deletion marker. */
+    private void checkRealm(CatalogEntry entry) {
+        if (entry.generation < 0) {
+            return;
+        }
+        boolean isDeleted =
+                deletions
+                        .isDeleted(Uri.of(entry.realm), entry.generation)
+                        .orElse(entry.isRealmDeleted);
+        if (isDeleted != entry.isRealmDeleted) {
+            entry.isRealmDeleted = isDeleted;
+            file.markChanged();
+        }
+    }
+
     private boolean isDetached(String id) {
         return lifecycle.is(id, CopyState.DETACHED);
     }
@@ -170,15 +210,17 @@ public final class DataCatalog implements AutoCloseable {
     /**
      * Records the owner of data. Must precede the opening of its files.
      *
+     * @param generation that of the realm, or -1 if it is unknown
      * @return whether the data was detached
      */
-    public synchronized boolean attach(String id, String realm, String owner) {
+    public synchronized boolean attach(String id, String realm, long generation, String owner) {
         boolean wasDetached = isDetached(id);
         if (wasDetached) {
             prepareReturn(Objects.requireNonNull(entries.get(id)));
         }
         CatalogEntry entry = entries.computeIfAbsent(id, CatalogEntry::new);
         entry.realm = realm;
+        entry.generation = generation;
         entry.owner = owner;
         entry.detachedMillis = 0;
         entry.bytes = -1;
@@ -324,12 +366,15 @@ public final class DataCatalog implements AutoCloseable {
         return description.contains(IS_DETACHED);
     }
 
-    /** Describes the data that is not open, and can therefore not be moved to another node. */
+    /**
+     * Describes the data that is not open, and can therefore not be moved to another node. Omits
+     * {@linkplain #abandonedIds abandoned} data.
+     */
     public synchronized List<String> describeAllExcept(Set<String> open) {
         var descriptions = new ArrayList<String>();
         entries.forEach(
                 (id, entry) -> {
-                    if (open.contains(id)) {
+                    if (open.contains(id) || isAbandoned(entry)) {
                         return;
                     }
                     descriptions.add(
@@ -425,6 +470,7 @@ public final class DataCatalog implements AutoCloseable {
                     }
                 });
         deleteAll(due);
+        entries.values().forEach(this::checkRealm);
         expireInheritance(elapsedMillis);
         lifecycle.onOwnersKnown();
         reportDetached();

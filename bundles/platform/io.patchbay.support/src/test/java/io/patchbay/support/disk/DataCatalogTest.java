@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -60,7 +61,7 @@ class DataCatalogTest {
     private Path fill() throws IOException {
         restart();
         catalog.sync(store);
-        catalog.attach("orders", "shop", "mapping");
+        catalog.attach("orders", "shop", 0, "mapping");
         Path segment =
                 Files.writeString(
                         Files.createDirectory(root.resolve("orders")).resolve("0.log"), "event");
@@ -108,7 +109,7 @@ class DataCatalogTest {
         }
         restart();
         catalog.sync(store);
-        catalog.attach("orders", "shop", "mapping");
+        catalog.attach("orders", "shop", 0, "mapping");
         Files.createDirectory(root.resolve("orders"));
         byte[] savedBeforeCrash = Files.readAllBytes(root.resolve("catalog"));
         catalog.close();
@@ -134,7 +135,7 @@ class DataCatalogTest {
         sweepAfterDays(6);
 
         assertThat(segment).exists();
-        assertThat(catalog.attach("orders", "shop", "mapping")).isTrue();
+        assertThat(catalog.attach("orders", "shop", 0, "mapping")).isTrue();
     }
 
     @Test
@@ -197,7 +198,7 @@ class DataCatalogTest {
     @Test
     void chargesDetachedDataToItsRealm() throws IOException {
         fill();
-        catalog.attach("orders", "tenant", "mapping");
+        catalog.attach("orders", "tenant", 0, "mapping");
         sweepAfterDays(0);
         sweepAfterDays(1);
         assertThat(chargedBytes()).isEqualTo(5);
@@ -206,7 +207,7 @@ class DataCatalogTest {
         sweepAfterDays(0);
         assertThat(chargedBytes()).isEqualTo(5);
 
-        catalog.attach("orders", "tenant", "mapping");
+        catalog.attach("orders", "tenant", 0, "mapping");
         assertThat(chargedBytes()).isZero();
 
         sweepAfterDays(0);
@@ -254,7 +255,7 @@ class DataCatalogTest {
         purgeElsewhere();
 
         catalog.sync(store);
-        catalog.attach("orders", "shop", "mapping");
+        catalog.attach("orders", "shop", 0, "mapping");
 
         assertThat(segment).doesNotExist();
     }
@@ -284,7 +285,7 @@ class DataCatalogTest {
         assertThat(store.map(DataCatalog.CREATIONS).size()).isOne();
 
         sweepAfterDays(1);
-        catalog.attach("orders", "shop", "mapping");
+        catalog.attach("orders", "shop", 0, "mapping");
 
         assertThat(lifecycle.stateOf("orders")).contains(CopyState.COMPLETE);
         assertThat(store.map(DataCatalog.CREATIONS).size()).isZero();
@@ -299,10 +300,31 @@ class DataCatalogTest {
         restart();
         sweepAfterDays(0);
 
-        catalog.attach("orders", "shop", "mapping");
-        catalog.attach("later", "shop", "other");
+        catalog.attach("orders", "shop", 0, "mapping");
+        catalog.attach("later", "shop", 0, "other");
 
         assertThat(lifecycle.stateOf("orders")).contains(CopyState.COPYING);
         assertThat(lifecycle.stateOf("later")).contains(CopyState.COMPLETE);
+    }
+
+    @Test
+    void abandonsDetachedDataOnlyFromDeletionOfRealmUntilItsRestore() throws IOException {
+        Path segment = fill();
+        sweepAfterDays(0);
+        assertThat(catalog.describeAllExcept(Set.of())).hasSize(1);
+
+        restart();
+        catalog.setRealmDeletions((realm, generation) -> Optional.of(generation == 0));
+        sweepAfterDays(0);
+        assertThat(catalog.describeAllExcept(Set.of())).isEmpty();
+
+        restart(); // the marker is gone
+        sweepAfterDays(0);
+        assertThat(catalog.abandonedIds()).containsExactly("orders");
+        assertThat(segment).exists();
+
+        catalog.setRealmDeletions((realm, generation) -> Optional.of(false));
+        sweepAfterDays(0);
+        assertThat(catalog.describeAllExcept(Set.of())).hasSize(1);
     }
 }
