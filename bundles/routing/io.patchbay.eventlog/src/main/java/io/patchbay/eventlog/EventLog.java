@@ -288,7 +288,7 @@ final class EventLog {
         attempt(parts -> storage.commit());
         return isFailed()
                 ? CompletableFuture.failedFuture(failure())
-                : context.clearedTopics().clear(topic, storage.latest(), context.nodes().self());
+                : context.clearedTopics().clear(topic, storage.latest(), context.nodes());
     }
 
     /** Adds a read, or looks at it again. */

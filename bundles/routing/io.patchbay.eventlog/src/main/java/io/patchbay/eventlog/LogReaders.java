@@ -308,7 +308,7 @@ final class LogReaders {
                 return new Scan(List.of(), 0, cursor.position(), true, true, isHole);
             }
             var entries = new ArrayList<LogEntry>();
-            Predicate<LogEntry> isCleared = storage.clearedEvents();
+            Predicate<LogEntry> isCleared = storage.clearedEvents(key.topicKey);
             long bytes = 0;
             while (entries.size() < key.limit && bytes < PAGE_BYTES) {
                 LogEntry entry = cursor.next();

@@ -186,7 +186,7 @@ final class LogSearch {
             return;
         }
         boolean isExhausted = false;
-        Predicate<LogEntry> isCleared = storage.clearedEvents();
+        Predicate<LogEntry> isCleared = storage.clearedEvents(TopicKeys.ANY);
         LongUnaryOperator skipper = skipperOf(stream, storage);
         long offset = skipper.applyAsLong(Math.max(segment.start, stream.start()));
         if (offset >= segment.end) {
@@ -205,8 +205,8 @@ final class LogSearch {
                     isExhausted = true;
                 } else if (isInRange(entry)
                         && query.selects(entry.event())
-                        && !isCleared.test(entry)
-                        && reader.accepts(entry.event())) {
+                        && reader.accepts(entry.event())
+                        && !isCleared.test(entry)) {
                     add(entry);
                 }
             }

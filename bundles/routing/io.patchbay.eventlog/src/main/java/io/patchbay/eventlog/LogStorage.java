@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * This node's copy of one log: the streams of all origins, and their retention. After an {@link
@@ -322,8 +323,13 @@ final class LogStorage implements AutoCloseable {
     }
 
     /** See {@link ClearedTopics#filterOf}. */
-    Predicate<LogEntry> clearedEvents() {
-        return context.clearedTopics().filterOf(key);
+    Predicate<LogEntry> clearedEvents(int topicKey) {
+        return context.clearedTopics().filterOf(key, topic -> hasKey(topic, topicKey));
+    }
+
+    private boolean hasKey(Uri topic, int topicKey) {
+        return topicKey == TopicKeys.ANY
+                || IntStream.of(keys.ofTopic(topic)).anyMatch(it -> it == topicKey);
     }
 
     /** Returns a position before which a pattern has no readable events. */

@@ -1,21 +1,28 @@
 package io.patchbay.eventlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.eventlog.SimulatedCluster.TopicReader;
 import io.patchbay.spi.history.LoggedEvent;
+import io.patchbay.spi.store.Change;
 import io.patchbay.testsupport.FrozenSamples;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -134,5 +141,45 @@ class SharedLogTest {
                                     .marks())
                     .hasSize(2);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refusesReadsOfTopicWithDamagedRecordUntilItIsClearedAgain(boolean isCorrupt) {
+        publish(a, BUSY, 1);
+        publish(a, QUIET, 2);
+        publish(a, BUSY, 3);
+        clear(QUIET);
+        var keys = new ArrayList<String>();
+        cluster.store.map(ClearedTopics.MAP).forEach("", (key, value) -> keys.add(key));
+        keys.add(keys.getFirst().substring(0, 32) + Keys.hex(Keys.of("removed node")));
+        for (String key : keys) {
+            if (isCorrupt) {
+                cluster.store.corrupt(ClearedTopics.MAP, key);
+            } else {
+                cluster.store.commit(List.of(Change.put(ClearedTopics.MAP, key, new byte[1])));
+            }
+        }
+
+        var all = new TopicReader(MatchPolicy.PREFIX, cluster.rule.uri());
+        var busy = new TopicReader(MatchPolicy.EXACT, BUSY);
+        assertUnavailable(() -> last(a, QUIET, 5));
+        assertUnavailable(() -> await(a.read(ReadRequest.EARLIEST, all, Duration.ZERO)));
+        assertUnavailable(() -> await(a.service.query(EventQuery.newest(cluster.log, 5), all)));
+        assertThat(ids(last(a, BUSY, 5))).containsExactlyInAnyOrder(1L, 3L);
+        assertThat(ids(await(a.read(ReadRequest.EARLIEST, busy, Duration.ZERO))))
+                .containsExactly(1L, 3L);
+
+        clear(QUIET);
+        publish(a, QUIET, 4);
+        assertThat(ids(last(a, QUIET, 5))).containsExactly(4L);
+    }
+
+    private static void assertUnavailable(Runnable read) {
+        assertThatThrownBy(read::run)
+                .cause()
+                .isInstanceOfSatisfying(
+                        WampException.class,
+                        e -> assertThat(e.error()).isEqualTo(WampError.UNAVAILABLE));
     }
 }
