@@ -23,6 +23,7 @@ const PROBLEM_PAGES = {
   relay_rejected: 'relays',
   bundle_failed: 'bundles',
   bundles_differ: 'bundles',
+  storage_missing: 'bundles',
   data_incomplete: 'cluster',
   node_leaving: 'cluster',
   node_unreachable: 'cluster',

@@ -6,6 +6,7 @@ import io.patchbay.api.intercept.Interceptor;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.core.broker.EventLogBinding;
 import io.patchbay.core.cluster.PeerNodes;
@@ -426,6 +427,18 @@ public final class Router {
 
     RouterContext context() {
         return context;
+    }
+
+    EventLoopExecutor localLoop() {
+        return localLoop;
+    }
+
+    EventLogBinding eventLogs() {
+        return eventLogs;
+    }
+
+    Optional<Store> store() {
+        return Optional.ofNullable(records.get());
     }
 
     RealmRegistry realms() {

@@ -117,6 +117,11 @@ public enum ProblemKind {
     BUNDLES_DIFFER(
             Severity.WARNING, "deploy the same jars and features; see 'patchbay bundle diff'"),
 
+    /** The bundle for a mapping or history rule has not run for a minute. Subject: the bundle. */
+    STORAGE_MISSING(
+            Severity.ERROR,
+            "start the bundle or enable its feature on this node; see 'patchbay bundle list'"),
+
     /** A bundle hangs, so its services may still be in use. Subject: its symbolic name. */
     RESTART_REQUIRED(Severity.ERROR, "restart the node"),
 

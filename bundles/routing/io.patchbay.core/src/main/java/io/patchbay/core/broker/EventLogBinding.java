@@ -175,6 +175,11 @@ public final class EventLogBinding {
         }
     }
 
+    /** Names the history rules of all realms for operators. */
+    public synchronized List<String> describeRules() {
+        return rules.keySet().stream().map(log -> log.uri() + " in realm " + log.realm()).toList();
+    }
+
     /** Returns the service, or {@code null} while there is none. */
     public @Nullable EventLogs service() {
         return service;
