@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.session.WampException;
 import io.patchbay.eventlog.SimulatedCluster.SimulatedNode;
 import io.patchbay.spi.cluster.DataHolder.CopyCheck;
+import io.patchbay.support.disk.DataOwner;
+import io.patchbay.support.disk.Disk;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * Asks nodes whether their disks may be lost while others lag, are cut off or run without the
- * bundle, and destroys the disk at the first yes. {@code -Dsimulation.seeds} sets the number of
- * runs.
+ * Asks nodes whether their disks may be lost while others lag, are cut off, cannot write or run
+ * without the bundle, and destroys the disk at the first yes. {@code -Dsimulation.seeds} sets the
+ * number of runs.
  */
 @Tag("slow")
 class DiskSafetySimulationTest {
-    private static final int STEPS = 150;
+    private static final int STEPS = 130;
 
     /** Large enough that a copy takes several responses. */
     private static final int EVENT_BYTES = 400_000;
@@ -95,7 +97,7 @@ class DiskSafetySimulationTest {
         }
 
         void act(SimulatedNode node, SimulatedNode other) {
-            int action = random.nextInt(20);
+            int action = random.nextInt(23);
             if (action < 3) {
                 cluster.heal();
             } else if (action < 6) {
@@ -109,10 +111,50 @@ class DiskSafetySimulationTest {
             } else if (action < 10 && node != asked) {
                 serving.remove(node);
                 node.kill(); // the node still counts as running, as if only the bundle had stopped
+            } else if (action < 20) {
+                publish(node, action < 13 ? EVENT_BYTES : 1);
+            } else if (action < 21) {
+                publish(node, 1);
+                askWithFullDisks();
             } else {
-                long id = publications.size();
+                publish(node, 1);
+                runWithFailingDisk(other);
+            }
+        }
 
-                publications.put(id, node.publish(id, new byte[action < 13 ? EVENT_BYTES : 1]));
+        void publish(SimulatedNode node, int bytes) {
+            long id = publications.size();
+            publications.put(id, node.publish(id, new byte[bytes]));
+        }
+
+        /** All nodes share one budget, so they write their accepted events, but no copies. */
+        void askWithFullDisks() {
+            DataOwner owner = EventLog.ownerOf(cluster.log);
+            try (Disk disk = Disk.open(pick().directory)) {
+                // The credit allows a reservation beyond the size of any disk.
+                Disk.Lease credit = disk.tryReserve(owner, -(1L << 56), Disk.Purpose.DRAIN);
+                Disk.Lease full = disk.tryReserve(owner, 1L << 55, Disk.Purpose.DRAIN);
+                credit.close();
+                try (full) {
+                    cluster.advance(Duration.ofSeconds(6));
+                    ask();
+                }
+            }
+        }
+
+        /** An interrupt makes each operation of a file channel throw an IOException. */
+        void runWithFailingDisk(SimulatedNode failing) {
+            for (int i = 0; i < 10; i++) {
+                for (SimulatedNode node : cluster.nodes) {
+                    if (node == failing) {
+                        Thread.currentThread().interrupt();
+                    }
+                    try {
+                        node.loop.step();
+                    } finally {
+                        Thread.interrupted();
+                    }
+                }
             }
         }
 

@@ -229,4 +229,33 @@ class QueueSafetyTest {
 
         assertThat(second.replicationStatus().replicaBytes()).hasSize(isDelivered ? 0 : 1);
     }
+
+    @Test
+    void followerConfirmsNothingThatItFailedToWrite() throws IOException {
+        Member first = cluster.start("n1");
+        Member second = cluster.start("n2");
+        first.publish(1);
+        cluster.advanceSeconds(1);
+        first.publish(2);
+        first.tick();
+        for (int i = 0; i < 20; i++) {
+            first.step();
+            Thread.currentThread().interrupt(); // fails each operation of a file channel
+            try {
+                second.step();
+            } finally {
+                Thread.interrupted();
+            }
+        }
+        CopyCheck check = first.replicator().checkCopies();
+        cluster.advanceSeconds(5);
+        assertThat(first.uncopied(check)).isNotEmpty();
+
+        cluster.advanceSeconds(35);
+        assertThat(first.uncopied(check)).isEmpty();
+        cluster.kill("n1");
+        cluster.removed.add("n1");
+        cluster.advanceSeconds(5);
+        assertThat(remainingEvents()).containsExactlyInAnyOrder(1L, 2L);
+    }
 }
