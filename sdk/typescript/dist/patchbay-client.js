@@ -1342,7 +1342,7 @@ var PresenceEntry = class extends Scope {
 // src/session.ts
 var LOGIN_TIMEOUT_MS = 3e4;
 var PING_INTERVAL_MS = 15e3;
-var PING_TIMEOUT_MS = 1e4;
+var DEFAULT_PING_TIMEOUT_MS = 6e4;
 var MIN_RENEWAL_DELAY_MS = 250;
 var CLOSE_NORMAL = 1e3;
 var CLOSE_ABNORMAL = 1006;
@@ -1396,6 +1396,7 @@ var Session = class extends Scope {
   /** The length of the largest message sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
   #maxLength = 0;
   #receivedCount = 0;
+  #sentBytes = 0;
   async open({ url, realm, login }, token) {
     const Socket = globalThis.WebSocket ?? (await import("ws")).default;
     if (this.reason) throw this.reason;
@@ -1462,14 +1463,24 @@ var Session = class extends Scope {
     return this.#request(REGISTER, [options, uri], ([, , id]) => this.#bind(this.#registrations, UNREGISTER, id, uri, handler));
   }
   /** Ends the session if the router falls silent. A page cannot send or see WebSocket pings. */
-  async keepAlive() {
+  async keepAlive(timeout = DEFAULT_PING_TIMEOUT_MS) {
     while (!this.reason) {
       await this.pause(PING_INTERVAL_MS);
-      const count = this.#receivedCount;
-      const response = this.call("bondy.ping").catch(() => {
-      });
-      await this.wait(response, PING_TIMEOUT_MS, () => new WampError(NOT_CONNECTED, ["The router does not respond"])).catch((error) => this.#receivedCount === count && this.end(error));
+      void this.#ping(timeout);
     }
+  }
+  /** Sends a ping, and ends the session if neither direction makes progress within `timeout` milliseconds. */
+  async #ping(timeout) {
+    const writtenBytes = () => this.#sentBytes - this.#socket.bufferedAmount;
+    const received = this.#receivedCount;
+    const written = writtenBytes();
+    const hadBacklog = this.#socket.bufferedAmount > 0;
+    const response = this.call("bondy.ping").catch(() => {
+    });
+    await this.wait(response, timeout).catch(() => {
+    });
+    const hasProgress = this.#receivedCount > received || hadBacklog && writtenBytes() > written;
+    if (!hasProgress) this.end(new WampError(NOT_CONNECTED, ["The router does not respond"]));
   }
   /** Renews the token until the session ends. The router states each lifetime, so the local clock does not matter. */
   async keepRenewed(login, token, onError) {
@@ -1502,6 +1513,7 @@ var Session = class extends Scope {
     const text = JSON.stringify(message);
     const { length } = new TextEncoder().encode(text);
     this.#maxLength = Math.max(this.#maxLength, length);
+    this.#sentBytes += length;
     if (!this.reason) this.#socket.send(text);
     return length;
   }
@@ -1765,7 +1777,7 @@ var Client = class {
     if (login?.token) void session.keepRenewed(login, token, this.#report);
     for (const listener of this.#sessionListeners) listener(session);
     this.#setStatus({ state: "connected", authid: session.authid });
-    await session.keepAlive();
+    await session.keepAlive(this.#options.pingTimeout);
   }
   async #awaitSession(scope, timeout) {
     if (this.#session && !this.#session.reason && !scope.reason) return this.#session;

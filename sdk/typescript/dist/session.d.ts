@@ -21,7 +21,7 @@ export declare class Session extends Scope {
     subscribe(topic: string, handler: Handler<void>, options?: {}): Promise<Binding>;
     register(uri: string, handler: Handler<Promise<Result | WampError>>, options?: {}): Promise<Binding>;
     /** Ends the session if the router falls silent. A page cannot send or see WebSocket pings. */
-    keepAlive(): Promise<void>;
+    keepAlive(timeout?: number): Promise<void>;
     /** Renews the token until the session ends. The router states each lifetime, so the local clock does not matter. */
     keepRenewed(login: Login, token: string | undefined, onError: (error: unknown) => void): Promise<void>;
 }

@@ -235,7 +235,7 @@ export class Client<C extends Contracts = NoContracts> {
     if (login?.token) void session.keepRenewed(login, token, this.#report);
     for (const listener of this.#sessionListeners) listener(session);
     this.#setStatus({ state: 'connected', authid: session.authid });
-    await session.keepAlive();
+    await session.keepAlive(this.#options.pingTimeout);
   }
 
   async #awaitSession(scope: Scope, timeout: number): Promise<Session> {

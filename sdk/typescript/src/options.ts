@@ -31,6 +31,11 @@ export interface ClientOptions {
   realm: string;
   /** Without it, the client is anonymous. */
   login?: Login;
+  /**
+   * The milliseconds without progress after a ping before the client reconnects. It must cover the transfer of the
+   * largest message on the slowest link. The default is 60000, and 0 is no limit.
+   */
+  pingTimeout?: number;
   /** Closes the client, also while it is still connecting. */
   signal?: AbortSignal;
   /** Receives the state of the connection. Without it, failed connections go to `onError`. */

@@ -4,7 +4,8 @@ import { Scope } from './scope.js';
 
 const LOGIN_TIMEOUT_MS = 30_000;
 const PING_INTERVAL_MS = 15_000;
-const PING_TIMEOUT_MS = 10_000;
+/** Covers the transfer of a large message, because a WebSocket shows nothing of it until it is complete. */
+const DEFAULT_PING_TIMEOUT_MS = 60_000;
 const MIN_RENEWAL_DELAY_MS = 250;
 // WebSocket status codes (RFC 6455, section 7.4.1).
 const CLOSE_NORMAL = 1000;
@@ -53,6 +54,7 @@ export class Session extends Scope {
   /** The length of the largest message sent, which is the one to blame if the router closes with `CLOSE_TOO_BIG`. */
   #maxLength = 0;
   #receivedCount = 0;
+  #sentBytes = 0;
 
   async open({ url, realm, login }: ClientOptions, token?: string): Promise<void> {
     // @ts-expect-error: ws has no types. Only Node.js 20 lacks the global class.
@@ -128,15 +130,25 @@ export class Session extends Scope {
   }
 
   /** Ends the session if the router falls silent. A page cannot send or see WebSocket pings. */
-  async keepAlive(): Promise<void> {
+  async keepAlive(timeout = DEFAULT_PING_TIMEOUT_MS): Promise<void> {
     while (!this.reason) {
       await this.pause(PING_INTERVAL_MS);
-      const count = this.#receivedCount;
-      const response = this.call('bondy.ping').catch(() => {}); // an error is a response too
-      await this.wait(response, PING_TIMEOUT_MS, () => new WampError(NOT_CONNECTED, ['The router does not respond']))
-        // The response may be behind a backlog of events.
-        .catch((error) => this.#receivedCount === count && this.end(error));
+      // Pings overlap, because the router closes an idle connection if its own ping is stuck behind a large message.
+      void this.#ping(timeout);
     }
+  }
+
+  /** Sends a ping, and ends the session if neither direction makes progress within `timeout` milliseconds. */
+  async #ping(timeout: number): Promise<void> {
+    const writtenBytes = () => this.#sentBytes - this.#socket.bufferedAmount;
+    const received = this.#receivedCount;
+    const written = writtenBytes();
+    // Without a backlog, writes prove nothing: the operating system also accepts them on a dead link.
+    const hadBacklog = this.#socket.bufferedAmount > 0;
+    const response = this.call('bondy.ping').catch(() => {}); // an error is a response too
+    await this.wait(response, timeout).catch(() => {});
+    const hasProgress = this.#receivedCount > received || hadBacklog && writtenBytes() > written;
+    if (!hasProgress) this.end(new WampError(NOT_CONNECTED, ['The router does not respond']));
   }
 
   /** Renews the token until the session ends. The router states each lifetime, so the local clock does not matter. */
@@ -172,6 +184,7 @@ export class Session extends Scope {
     const text = JSON.stringify(message);
     const { length } = new TextEncoder().encode(text);
     this.#maxLength = Math.max(this.#maxLength, length);
+    this.#sentBytes += length;
     if (!this.reason) this.#socket.send(text);
     return length;
   }

@@ -78,14 +78,14 @@ routerTest('replaces a silent connection, but not one that denies pings', async 
   await router.advance(60);
   assert.equal(router.sockets.length, 1);
   router.socket.isSilent = true;
-  await router.advance(26);
+  await router.advance(76);
   assert.equal(router.sockets.length, 2);
 });
 
 routerTest('keeps a connection whose events delay the response to a ping', async (router) => {
   delete router.responders['bondy.ping'];
   await router.connect();
-  for (let i = 0; i < 12; i++) {
+  for (let i = 0; i < 24; i++) {
     router.socket.deliver(EVENT, 1, 1, {});
     await router.advance(5);
   }
@@ -220,7 +220,7 @@ routerTest('ignores what arrives late on an abandoned or closed connection', asy
   await client.subscribe('uri', handler);
   await client.register('uri', handler);
   router.socket.isSilent = true;
-  await router.advance(26);
+  await router.advance(76);
   for (const socket of router.sockets) {
     if (socket === router.socket) client.close();
     socket.deliver(EVENT, 1, 1, {});
@@ -315,4 +315,30 @@ routerTest('ends a waiting iteration on abort, return and close', async (router)
     assert.equal((await next).done, true);
   }
   assert.deepEqual(router.messages(CANCEL).map((cancel) => cancel[2].mode), ['kill', 'kill']);
+});
+
+for (const [pingTimeout, seconds] of [[undefined, 70], [120_000, 130], [0, 190]]) {
+  routerTest(`keeps pinging while a result takes ${seconds} s to arrive`, async (router) => {
+    delete router.responders['bondy.ping'];
+    const client = await router.connect({ pingTimeout });
+    const result = client.call('large', [], {}, { timeout: 0 }).catch((error) => error);
+    await router.advance(seconds);
+    router.socket.deliver(RESULT, 1, {}, ['done']);
+    assert.equal(await result, 'done');
+    assert.equal(router.messages(CALL, 'bondy.ping').length, Math.floor(seconds / 15));
+  });
+}
+
+routerTest('keeps a connection while its output drains, even if more is queued', async (router) => {
+  const client = await router.connect();
+  const { socket } = router;
+  socket.send = (text) => socket.bufferedAmount += text.length;
+  for (let i = 0; i < 12; i++) {
+    client.publish('topic', ['x'.repeat(1000)]).catch(() => {});
+    await router.advance(10);
+    socket.bufferedAmount -= 10;
+  }
+  assert.equal(router.sockets.length, 1);
+  await router.advance(76);
+  assert.equal(router.sockets.length, 2);
 });

@@ -31,6 +31,7 @@ export class FakeRouter {
     const router = this;
     globalThis.WebSocket = class {
       protocol = 'wamp.2.json';
+      bufferedAmount = 0;
       constructor() {
         router.sockets.push(this);
         queueMicrotask(() => router.isDown ? this.close() : this.onopen());
