@@ -1157,13 +1157,16 @@ async function retry(scope, action, onError, canRetry = isTemporary) {
 }
 
 // src/history.ts
+var MAX_LATEST_PER_PAGE = 100;
 async function* readHistory(scope, read, { match, after, start, last, onGap, onTruncated }, onError) {
   try {
     while (!scope.reason) {
       let page;
       let needsState = !after;
       try {
-        page = await read(after ? { match, after } : { match, start, last });
+        if (after) page = await read({ match, after });
+        else if (last) page = await readLatest((kwargs) => read({ match, start, ...kwargs }), last, onGap);
+        else page = await read({ match, start, last });
       } catch (error) {
         if (onGap === "fail" || !hasUri(error, HISTORY_GAP)) throw error;
         const { oldest, position } = error.kwargs;
@@ -1183,6 +1186,26 @@ async function* readHistory(scope, read, { match, after, start, last, onGap, onT
   } finally {
     scope.end();
   }
+}
+async function readLatest(read, count, onGap) {
+  const pages = [];
+  let before;
+  do {
+    const page = await read({ last: Math.min(count, MAX_LATEST_PER_PAGE), before }).catch((error) => {
+      if (onGap === "fail" || !hasUri(error, HISTORY_GAP)) throw error;
+      const { position, earlier } = error.kwargs;
+      return onGap === "skip" && earlier ? { events: [], position, earlier } : { events: [], position, truncated: true };
+    });
+    pages.unshift(page);
+    count -= page.events.length;
+    before = page.earlier;
+  } while (count > 0 && before && !pages[0].truncated);
+  return {
+    events: pages.flatMap(({ events }) => events),
+    position: pages.at(-1).position,
+    earlier: pages.find(({ events }) => events.length > 0)?.earlier,
+    truncated: pages[0].truncated
+  };
 }
 
 // src/scope.ts

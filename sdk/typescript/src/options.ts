@@ -81,9 +81,9 @@ export interface HistoryOptions<M extends Match = Match> {
   after?: string;
   /** Where to begin without `after`. The default is `latest`. */
   start?: 'latest' | 'earliest';
-  /** Instead of `start`: begins with up to this many of the latest events. */
+  /** Instead of `start`: begins with this many of the latest events, or with all if the log has fewer. */
   last?: number;
-  /** Called before the first event if there are fewer than `last`, and older ones may have been evicted from the log. */
+  /** Called before the first event if there are fewer than `last`, and older ones may be evicted or behind a gap. */
   onTruncated?(): void;
   /** Ends the iteration, also while it waits for an event. */
   signal?: AbortSignal;

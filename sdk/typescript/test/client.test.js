@@ -270,11 +270,11 @@ routerTest('reads a history across sessions until the loop is left', async (rout
 
 routerTest('asks for the latest events only at the start', async (router) => {
   router.responders[READ] = inTurn({ ...page('a', 1, 2), earlier: 'start' }, page('b', 3));
-  const events = (await router.connect()).history('topic', { last: 20, onGap: 'fail' });
+  const events = (await router.connect()).history('topic', { last: 2, onGap: 'fail' });
   assert.equal((await events.next()).value.position, 'start');
   await events.next();
   await events.next();
-  assert.deepEqual(router.messages(CALL, READ).map((call) => call[5]), [{ last: 20 }, { after: 'a' }]);
+  assert.deepEqual(router.messages(CALL, READ).map((call) => call[5]), [{ last: 2 }, { after: 'a' }]);
 });
 
 routerTest('reports that older events may have been evicted, also if none is left', async (router) => {
@@ -341,4 +341,49 @@ routerTest('keeps a connection while its output drains, even if more is queued',
   assert.equal(router.sockets.length, 1);
   await router.advance(76);
   assert.equal(router.sockets.length, 2);
+});
+
+const latest = (position, earlier, ...ids) => ({ ...page(position, ...ids), earlier });
+const tooLarge = (position, earlier) => failWith('wamp.error.history_gap', { position, oldest: position, earlier });
+
+/** Returns what a loop over the latest events sees, if the router has these responses. */
+async function readLatest(router, options, ...responses) {
+  const respond = inTurn(...responses);
+  router.responders[READ] = (_, { after }) => after ? undefined : respond();
+  const client = await router.connect();
+  const seen = [];
+  const events = client.history('topic', { last: 4, onGap: 'fail', onTruncated: () => seen.push('truncated'), ...options });
+  (async () => {
+    for await (const { publication, position } of events) seen.push(publication + position);
+  })().catch(({ error }) => seen.push(error));
+  await router.advance(3);
+  client.close();
+  return seen;
+}
+
+routerTest('collects the latest events from several pages, across sessions', async (router) => {
+  const match = 'prefix';
+  const seen = await readLatest(router, { match }, latest('c', 'b', 3, 4), () => router.socket.close(), latest('b', 'a', 1, 2));
+  assert.deepEqual(seen, ['1a', '2a', '3a', '4c']);
+  const second = { match, last: 2, before: 'b' };
+  assert.deepEqual(router.messages(CALL, READ).map((call) => call[5]), [{ match, last: 4 }, second, second, { match, after: 'c' }]);
+});
+
+routerTest('reports an eviction that only an earlier page shows', async (router) => {
+  assert.deepEqual(await readLatest(router, {}, latest('b', 'a', 1, 2), { ...page('a'), truncated: true }), ['truncated', '1a', '2b']);
+  assert.deepEqual(await readLatest(router, {}, latest('b', 'a', 1, 2), page('a')), ['1a', '2b']);
+});
+
+routerTest('asks for many latest events in small pages', async (router) => {
+  await readLatest(router, { last: 5000 });
+  assert.deepEqual(router.messages(CALL, READ)[0][5], { last: 100 });
+});
+
+routerTest('handles a gap among the latest events as chosen', async (router) => {
+  const pages = [latest('d', 'c', 3), tooLarge('c', 'b'), latest('b', 'a', 1), page('a')];
+  assert.deepEqual(await readLatest(router, { onGap: 'fail' }, ...pages), ['wamp.error.history_gap']);
+  assert.deepEqual(await readLatest(router, { onGap: 'skip' }, ...pages), ['1a', '3d']);
+  assert.deepEqual(await readLatest(router, { onGap: 'skip' }, ...pages.slice(1)), ['1c']);
+  assert.deepEqual(await readLatest(router, { onGap: 'skip' }, pages[0], gap), ['truncated', '3d']);
+  assert.deepEqual(await readLatest(router, { onGap: { reload() {} } }, ...pages), ['truncated', '3d']);
 });
