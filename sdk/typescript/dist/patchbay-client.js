@@ -1625,6 +1625,7 @@ function userUri(template, authid, group) {
 
 // src/client.ts
 var DEFAULT_TIMEOUT_MS = 3e4;
+var TIMEOUT_GRACE_MS = 1e3;
 var STABLE_SESSION_MS = 5e3;
 var MAX_CALLEE_BACKOFFS = 3;
 async function connect(options) {
@@ -1821,7 +1822,12 @@ var Client = class {
         const remaining = failures === 0 || timeout === 0 ? timeout : Math.max(1, Math.ceil(deadline - performance.now()));
         const session = await this.#awaitSession(scope, remaining);
         try {
-          return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope));
+          const result = session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope);
+          return await scope.wait(
+            result,
+            remaining > 0 ? remaining + TIMEOUT_GRACE_MS : 0,
+            () => new WampError("wamp.error.timeout", [`No result from ${uri} within ${timeout} ms`])
+          );
         } catch (error) {
           if (!waitForCallee || !(error instanceof NoCalleeError)) throw error;
           await waiting.backOff(Math.min(failures, MAX_CALLEE_BACKOFFS));

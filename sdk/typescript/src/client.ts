@@ -11,6 +11,8 @@ import { checkRequest, getToken, Session, type Binding } from './session.js';
 import { userUri, type UserUri } from './uri.js';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
+/** Lets the router's response arrive first, which may show that the call was not executed. */
+const TIMEOUT_GRACE_MS = 1_000;
 /** A shorter session counts as a failed attempt, so that a router that ends each session is not flooded. */
 const STABLE_SESSION_MS = 5_000;
 /** Limits the pause of a call that waits for a callee to 1.6 s. */
@@ -259,7 +261,9 @@ export class Client<C extends Contracts = NoContracts> {
         const remaining = failures === 0 || timeout === 0 ? timeout : Math.max(1, Math.ceil(deadline - performance.now()));
         const session = await this.#awaitSession(scope, remaining);
         try {
-          return await scope.wait(session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope));
+          const result = session.call(uri, args, kwargs, { ...others, timeout: remaining }, scope);
+          return await scope.wait(result, remaining > 0 ? remaining + TIMEOUT_GRACE_MS : 0,
+            () => new WampError('wamp.error.timeout', [`No result from ${uri} within ${timeout} ms`]));
         } catch (error) {
           if (!waitForCallee || !(error instanceof NoCalleeError)) throw error;
           await waiting.backOff(Math.min(failures, MAX_CALLEE_BACKOFFS));

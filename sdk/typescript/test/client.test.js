@@ -387,3 +387,12 @@ routerTest('handles a gap among the latest events as chosen', async (router) => 
   assert.deepEqual(await readLatest(router, { onGap: 'skip' }, pages[0], gap), ['truncated', '3d']);
   assert.deepEqual(await readLatest(router, { onGap: { reload() {} } }, ...pages), ['truncated', '3d']);
 });
+
+routerTest('times out and cancels a call without a response from the router', async (router) => {
+  const client = await router.connect();
+  const errors = [];
+  for (const timeout of [1000, 0]) client.call('slow', [], {}, { timeout }).catch(({ error }) => errors.push(error));
+  await router.advance(3);
+  assert.deepEqual(errors, ['wamp.error.timeout']);
+  assert.equal(router.messages(CANCEL).length, 1);
+});
