@@ -1431,7 +1431,11 @@ var Session = class extends Scope {
       this.#send([HELLO, realm, { roles: ROLES, authmethods: [authmethod], authid, authextra }]);
     };
     socket.onclose = ({ code }) => this.end(violation && code !== CLOSE_TOO_BIG ? violation : closeError(url, code));
-    socket.onerror = () => this.end(closeError(url));
+    socket.onerror = (event) => {
+      const error = closeError(url);
+      if ("error" in event) error.cause = event.error;
+      this.end(error);
+    };
     this.onEnd(() => {
       if (goodbye) socket.send(JSON.stringify([GOODBYE, {}, goodbye]));
       socket.close(CLOSE_NORMAL);

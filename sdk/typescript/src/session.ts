@@ -69,7 +69,11 @@ export class Session extends Scope {
     };
     socket.onclose = ({ code }) => this.end(violation && code !== CLOSE_TOO_BIG ? violation : closeError(url, code));
     // If the connection fails, the WebSocket of Node.js 22 fires no close event.
-    socket.onerror = () => this.end(closeError(url));
+    socket.onerror = (event) => {
+      const error = closeError(url);
+      if ('error' in event) error.cause = event.error; // browsers hide it
+      this.end(error);
+    };
     this.onEnd(() => {
       if (goodbye) socket.send(JSON.stringify([GOODBYE, {}, goodbye]));
       socket.close(CLOSE_NORMAL);

@@ -115,7 +115,7 @@ routerTest('checks the connection as soon as a page wakes up', async (router) =>
 
 routerTest('reconnects after an error that no close event follows', async (router) => {
   await router.connect();
-  router.socket.onerror();
+  router.socket.onerror({});
   await router.advance(1);
   assert.equal(router.sockets.length, 2);
 });
@@ -395,4 +395,12 @@ routerTest('times out and cancels a call without a response from the router', as
   await router.advance(3);
   assert.deepEqual(errors, ['wamp.error.timeout']);
   assert.equal(router.messages(CANCEL).length, 1);
+});
+
+routerTest('reports the error of the socket as the cause of a failed connection', async (router) => {
+  await router.connect({ onStatus: undefined });
+  const error = new Error('self-signed certificate');
+  router.socket.onerror({ error });
+  await router.advance(1);
+  assert.equal(router.errors[0].cause, error);
 });
