@@ -1632,6 +1632,7 @@ var DEFAULT_TIMEOUT_MS = 3e4;
 var TIMEOUT_GRACE_MS = 1e3;
 var STABLE_SESSION_MS = 5e3;
 var MAX_CALLEE_BACKOFFS = 3;
+var NON_JSON_TYPES = [ArrayBuffer, Blob, Map, Set];
 async function connect(options) {
   const url = new URL(options.url, globalThis.location?.href).href.replace(/^http/, "ws");
   if (!/^wss?:/.test(url)) throw new TypeError(`Not a WebSocket URL: ${options.url}`);
@@ -1733,7 +1734,7 @@ var Client = class {
     const membership = {
       update: async (next = {}) => {
         if (left) throw new Error(`This membership has left ${topic}`);
-        return this.#setPresence(topic, membership, JSON.stringify(next));
+        return this.#setPresence(topic, membership, toJson(next));
       },
       leave: () => left ??= this.#setPresence(topic, membership)
     };
@@ -1921,7 +1922,15 @@ async function respond(procedure) {
 function checkPayload(args = [], kwargs = {}) {
   if (!Array.isArray(args)) throw new TypeError("args must be an array");
   if (typeof kwargs !== "object" || Array.isArray(kwargs)) throw new TypeError("kwargs must be an object");
-  JSON.stringify([args, kwargs]);
+  toJson([args, kwargs]);
+}
+function toJson(root) {
+  return JSON.stringify(root, (_, value) => {
+    if (ArrayBuffer.isView(value) || NON_JSON_TYPES.some((type) => value instanceof type)) {
+      throw new TypeError(`${value.constructor.name} cannot be sent as JSON`);
+    }
+    return value;
+  });
 }
 export {
   Result,

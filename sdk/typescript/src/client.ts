@@ -17,6 +17,7 @@ const TIMEOUT_GRACE_MS = 1_000;
 const STABLE_SESSION_MS = 5_000;
 /** Limits the pause of a call that waits for a callee to 1.6 s. */
 const MAX_CALLEE_BACKOFFS = 3;
+const NON_JSON_TYPES = [ArrayBuffer, Blob, Map, Set];
 
 type ResultOf<Table, Uri> = Result<Member<Table, Uri, 'result_args'>, Member<Table, Uri, 'result_kwargs'>>;
 type Awaitable<T> = T | Promise<T>;
@@ -159,7 +160,7 @@ export class Client<C extends Contracts = NoContracts> {
     const membership: Membership = {
       update: async (next = {}) => {
         if (left) throw new Error(`This membership has left ${topic}`);
-        return this.#setPresence(topic, membership, JSON.stringify(next));
+        return this.#setPresence(topic, membership, toJson(next));
       },
       leave: () => left ??= this.#setPresence(topic, membership),
     };
@@ -368,5 +369,15 @@ async function respond(procedure: () => unknown): Promise<Result | WampError> {
 function checkPayload(args: unknown = [], kwargs: unknown = {}): void {
   if (!Array.isArray(args)) throw new TypeError('args must be an array');
   if (typeof kwargs !== 'object' || Array.isArray(kwargs)) throw new TypeError('kwargs must be an object');
-  JSON.stringify([args, kwargs]);
+  toJson([args, kwargs]);
+}
+
+/** Serializes a value. Throws for binary data and collections, which would arrive empty or as another type. */
+function toJson(root: unknown): string {
+  return JSON.stringify(root, (_, value) => {
+    if (ArrayBuffer.isView(value) || NON_JSON_TYPES.some((type) => value instanceof type)) {
+      throw new TypeError(`${value.constructor.name} cannot be sent as JSON`);
+    }
+    return value;
+  });
 }

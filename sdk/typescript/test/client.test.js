@@ -404,3 +404,18 @@ routerTest('reports the error of the socket as the cause of a failed connection'
   await router.advance(1);
   assert.equal(router.errors[0].cause, error);
 });
+
+routerTest('refuses values that JSON does not preserve', async (router) => {
+  router.responders.uri = router.responders['wamp.presence.enter'] = () => 1;
+  const client = await router.connect();
+  for (const value of [new ArrayBuffer(1), new Uint8Array(1), new Blob(['a']), new Map([[1, 2]]), new Set([1])]) {
+    await assert.rejects(client.publish('uri', [value]), TypeError);
+    await assert.rejects(client.call('uri', [], { nested: [value] }), TypeError);
+    await assert.rejects(client.enter('room', { value }), TypeError);
+  }
+  await client.publish('uri', [new Date(0), null]);
+  await client.register('uri', () => new ArrayBuffer(1));
+  router.socket.deliver(INVOCATION, 1, 1, {});
+  await router.advance(1);
+  assert.equal(router.messages(ERROR)[0][4], 'wamp.error.runtime_error');
+});
