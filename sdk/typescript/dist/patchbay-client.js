@@ -1645,6 +1645,8 @@ var Client = class {
   /** Restore subscriptions and registrations, and wake waiting requests. */
   #sessionListeners = /* @__PURE__ */ new Set();
   #presenceEntries = /* @__PURE__ */ new Map();
+  /** The last call of `register` for each URI, until it has a result. */
+  #pendingRegistrations = /* @__PURE__ */ new Map();
   /** The latest session, which may have ended. */
   #session;
   /** Exists while the user has navigated away. It ends if the browser restores the page from its back/forward cache. */
@@ -1708,7 +1710,14 @@ var Client = class {
       this.#report(error);
       return new WampError("wamp.error.runtime_error");
     });
-    return this.#bind(uri, (session) => session.register(uri, onInvocation, options), options?.force_reregister);
+    const bind = () => this.#bind(uri, (session) => session.register(uri, onInvocation, options), options?.force_reregister);
+    const previous = this.#pendingRegistrations.get(uri);
+    const registration = previous ? previous.catch(() => {
+    }).then(() => this.#scope.sleep(0)).then(bind) : bind();
+    this.#pendingRegistrations.set(uri, registration);
+    return registration.finally(() => {
+      if (this.#pendingRegistrations.get(uri) === registration) this.#pendingRegistrations.delete(uri);
+    });
   }
   /**
    * Reads the recorded events of a topic or pattern, each once, across sessions. Reading begins with the iteration, and

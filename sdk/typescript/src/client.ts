@@ -45,6 +45,8 @@ export class Client<C extends Contracts = NoContracts> {
   /** Restore subscriptions and registrations, and wake waiting requests. */
   readonly #sessionListeners = new Set<(session: Session) => void>();
   readonly #presenceEntries = new Map<string, PresenceEntry>();
+  /** The last call of `register` for each URI, until it has a result. */
+  readonly #pendingRegistrations = new Map<string, Promise<unknown>>();
   /** The latest session, which may have ended. */
   #session?: Session;
   /** Exists while the user has navigated away. It ends if the browser restores the page from its back/forward cache. */
@@ -130,7 +132,15 @@ export class Client<C extends Contracts = NoContracts> {
       this.#report(error);
       return new WampError('wamp.error.runtime_error');
     });
-    return this.#bind(uri, (session) => session.register(uri, onInvocation, options), options?.force_reregister);
+    const bind = () => this.#bind(uri, (session) => session.register(uri, onInvocation, options), options?.force_reregister);
+    // The application may remove the previous registration as soon as it has it, as in React's strict mode. The timer
+    // lets its promise callbacks run first, so that the router does not refuse this one as a duplicate.
+    const previous = this.#pendingRegistrations.get(uri);
+    const registration = previous ? previous.catch(() => {}).then(() => this.#scope.sleep(0)).then(bind) : bind();
+    this.#pendingRegistrations.set(uri, registration);
+    return registration.finally(() => {
+      if (this.#pendingRegistrations.get(uri) === registration) this.#pendingRegistrations.delete(uri);
+    });
   }
 
   /**

@@ -419,3 +419,18 @@ routerTest('refuses values that JSON does not preserve', async (router) => {
   await router.advance(1);
   assert.equal(router.messages(ERROR)[0][4], 'wamp.error.runtime_error');
 });
+
+routerTest('registers again while the removal of a pending registration is due', async (router) => {
+  let count = 0;
+  router.responders.uri = () => count > router.messages(UNREGISTER).length ? failWith('wamp.error.procedure_already_exists')() : ++count;
+  const client = await router.connect();
+  for (let i = 0; i < 2; i++) client.register('uri', () => 'removed').then(async (remove) => remove).then((remove) => remove());
+  await Promise.all([
+    client.register('uri', () => 'kept'),
+    assert.rejects(client.register('uri', () => 'duplicate'), { error: 'wamp.error.procedure_already_exists' }),
+    router.advance(2),
+  ]);
+  router.socket.deliver(INVOCATION, 1, 3, {});
+  await router.advance(1);
+  assert.deepEqual(router.messages(YIELD), [[YIELD, 1, {}, ['kept']]]);
+});
