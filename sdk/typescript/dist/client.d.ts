@@ -18,6 +18,8 @@ export declare function connect<C extends Contracts = NoContracts>(options: Clie
  */
 export declare class Client<C extends Contracts = NoContracts> {
     #private;
+    /** Keeps Vue from wrapping the client in a reactive proxy, which cannot reach private fields. */
+    get [Symbol.toStringTag](): string;
     /** The name of the user. */
     get authid(): string;
     /** The role of the user. For a user with one group besides `resource_owners`, it is that group. */

@@ -1662,6 +1662,10 @@ var Client = class {
     await this.#awaitSession(this.#scope, 0);
     return this;
   }
+  /** Keeps Vue from wrapping the client in a reactive proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag]() {
+    return "PatchbayClient";
+  }
   /** The name of the user. */
   get authid() {
     return this.#session.authid;

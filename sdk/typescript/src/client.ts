@@ -65,6 +65,11 @@ export class Client<C extends Contracts = NoContracts> {
     return this;
   }
 
+  /** Keeps Vue from wrapping the client in a reactive proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'PatchbayClient';
+  }
+
   /** The name of the user. */
   get authid(): string {
     return this.#session!.authid;

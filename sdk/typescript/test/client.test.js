@@ -434,3 +434,7 @@ routerTest('registers again while the removal of a pending registration is due',
   await router.advance(1);
   assert.deepEqual(router.messages(YIELD), [[YIELD, 1, {}, ['kept']]]);
 });
+
+routerTest('does not look like a plain object, which Vue would wrap in a proxy', async (router) => {
+  assert.equal(Object.prototype.toString.call(await router.connect()), '[object PatchbayClient]');
+});
