@@ -72,7 +72,7 @@ probeScheme: HTTP
 
 # The time for which a terminating pod keeps serving while load balancers remove it.
 preStopDelaySeconds: 5
-# The longest time that it then has to finish calls and to copy its data to other nodes (drain.timeout).
+# The longest time that it then has to finish calls and to copy its data to other nodes. Overrides drain.timeout.
 drainTimeoutSeconds: 45
 # Must exceed the sum of these two times.
 terminationGracePeriodSeconds: 90

@@ -140,7 +140,7 @@ class ConfigurationIT {
             Files.writeString(router.etc("io.patchbay.gateway.rest.cfg"), "forward.host = a\n");
             router.awaitLog("forward.host is an unknown key", "keeping the previous configuration");
             Files.writeString(core, "request.ids = strict\nrequest.ids = loose\n");
-            router.awaitLog("is set more than once", "keeping the previous configuration");
+            router.awaitLog("is set more than once", "the file is not applied");
 
             eventually().until(() -> router.problems("config_rejected").size() == 2);
             assertThat(router.problems("config_rejected"))

@@ -12,7 +12,6 @@ import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.support.reload.FileReloader;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +48,8 @@ record SecuritySettings(
         if (isRealmsFileRequired(base)) {
             FileReloader.requireExists(realmsFile, "realms.file");
         }
-        return Files.exists(realmsFile) ? RealmFileWatcher.validate(realmsFile) : List.of();
+        return FileReloader.isAbsent(realmsFile)
+                ? List.of()
+                : RealmFileWatcher.validate(realmsFile);
     }
 }

@@ -44,7 +44,7 @@ final class ConfigWatcher {
         for (String error : new LinkedHashSet<>(errors.values())) {
             if (!logged.containsValue(error)) {
                 LOG.error(
-                        "{}; keeping the previous configuration, but the next start will fail unless this is corrected",
+                        "{}; the file is not applied, and the next start will fail unless this is corrected",
                         error);
             }
         }
