@@ -281,14 +281,14 @@ public final class EffectiveRealmPolicy {
                 .forEach(name -> collect(RoleNameFormat.group(name), inactive));
         Set<String> own = ownGroups(roles.memberGroups());
         // Most users list no ancestor, and their cached permissions can share the list.
-        List<String> names =
-                own.size() == roles.memberGroups().size()
-                        ? roles.memberGroups()
-                        : own.stream().sorted().toList();
+        List<String> granting =
+                own.containsAll(roles.activeGroups())
+                        ? roles.activeGroups()
+                        : roles.activeGroups().stream().filter(own::contains).toList();
         return new CompiledPermissions(
                 active,
                 inactive,
-                new OwnGroups(names, roles.activeGroups(), this::expandGroups),
+                new OwnGroups(roles.memberGroups(), granting, this::expandGroups),
                 uris);
     }
 

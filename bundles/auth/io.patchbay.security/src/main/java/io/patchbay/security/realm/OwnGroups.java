@@ -13,22 +13,24 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The groups for which {@code {group}} can stand; see {@link SessionRoles#own}. Thread-safe.
+ * The groups for which {@code {group}} can stand. Thread-safe.
  *
- * @param active the active groups of the session
+ * @param listed the groups for which it stands in a denial
+ * @param active the active {@linkplain SessionRoles#own own groups}, for which it also stands in
+ *     other grants
  * @param expansion returns the given groups and their transitive parents
  */
 record OwnGroups(
-        List<String> names, List<String> active, Function<List<String>, Set<String>> expansion) {
+        List<String> listed, List<String> active, Function<List<String>, Set<String>> expansion) {
     static final OwnGroups NONE = new OwnGroups(List.of(), List.of(), groups -> Set.of());
 
     boolean isEmpty() {
-        return names.isEmpty();
+        return listed.isEmpty();
     }
 
     /** Returns the first group whose URI component passes a test, or {@code null}. */
     @Nullable String find(Predicate<String> component) {
-        return names.stream()
+        return listed.stream()
                 .filter(name -> component.test(Uri.toComponent(name)))
                 .findFirst()
                 .orElse(null);

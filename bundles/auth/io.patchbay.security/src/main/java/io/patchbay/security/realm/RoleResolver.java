@@ -154,7 +154,12 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
      * authentication method.
      */
     JoinDecision resolveExternal(Uri realm) {
-        SessionRoles asserted = SessionRoles.of(policy, assertedGroups());
+        SessionRoles asserted = SessionRoles.of(policy, authenticated.activeRoles());
+        // An anonymous client has no groups, so choosing that role would escape their denials.
+        if (asserted.listed().size() > 1 && asserted.listed().contains(PrincipalNames.ANONYMOUS)) {
+            return new JoinDecision.Rejected(
+                    WampError.NO_SUCH_ROLE, "role 'anonymous' cannot be combined with other roles");
+        }
         List<String> roles = asserted.listed();
         Authentication claimed = authenticated.authentication();
         var verified =
@@ -167,17 +172,6 @@ record RoleResolver(EffectiveRealmPolicy policy, Identity authenticated, Dict de
                 asserted,
                 chosen ->
                         new JoinDecision.Admitted(withRoles(chosen).withAuthentication(verified)));
-    }
-
-    /**
-     * An anonymous client has no groups, so a client must not choose between that role and others.
-     */
-    private List<String> assertedGroups() {
-        List<String> groups = PrincipalNames.normalize(authenticated.activeRoles());
-        return groups.contains(PrincipalNames.ANONYMOUS)
-                        || authenticated.authrole().equals(PrincipalNames.ANONYMOUS)
-                ? List.of(PrincipalNames.ANONYMOUS)
-                : groups;
     }
 
     /** A dynamic authenticator sees the requested {@code authrole} and may assign another. */

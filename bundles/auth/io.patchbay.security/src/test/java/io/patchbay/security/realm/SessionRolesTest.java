@@ -100,8 +100,22 @@ class SessionRolesTest {
         Identity mixed = Identity.ofExternal("eve", List.of("g0", "Anonymous"), "key", "plugin");
 
         assertThat(join(trusted, List.of())).isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
-        assertThat(rights(join(mixed, List.of("anonymous"))))
-                .isEqualTo(rights(join(mixed, List.of())));
+        assertThat(join(mixed, List.of("anonymous"))).isInstanceOf(JoinDecision.Rejected.class);
+    }
+
+    @Example
+    void denialWithPlaceholderAlsoCoversListedAncestors() {
+        listed = List.of("g0", "g1");
+        parents.put("g1", List.of("g0"));
+        grant("g0", "allow", "app.");
+        grant("g0", "deny", "app.{group}");
+        load();
+
+        for (Identity identity : identities()) {
+            assertThat(rights(join(identity, List.of())).grantedUris)
+                    .contains("app.g2")
+                    .doesNotContain("app.g0", "app.g1");
+        }
     }
 
     /** Returns the same client as each kind of login presents it. */
@@ -156,22 +170,25 @@ class SessionRolesTest {
             }
             for (String uri : List.of("app.a", "app.b", "app.{group}")) {
                 if (random.nextBoolean()) {
-                    String effect = random.nextInt(5) == 0 ? "deny" : "allow";
-                    grants.add(
-                            Map.of(
-                                    "roles",
-                                    List.of(group),
-                                    "permissions",
-                                    List.of("wamp.call"),
-                                    "uri",
-                                    uri,
-                                    "effect",
-                                    effect));
+                    grant(group, random.nextInt(5) == 0 ? "deny" : "allow", uri);
                 }
             }
         }
         listed = subsets().get(random.nextInt(1, 1 << GROUPS.size()));
         load();
+    }
+
+    private void grant(String group, String effect, String uri) {
+        grants.add(
+                Map.of(
+                        "roles",
+                        List.of(group),
+                        "permissions",
+                        List.of("wamp.call"),
+                        "uri",
+                        uri,
+                        "effect",
+                        effect));
     }
 
     private RealmFixture load() {
