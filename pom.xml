@@ -41,6 +41,8 @@
     <test.timeout>10m</test.timeout>
     <!-- In seconds, for a test that ignores its interruption. 0 means no limit. -->
     <test.jvm.timeout>3600</test.jvm.timeout>
+    <!-- The number of JVMs in a module whose integration tests mostly wait. -->
+    <it.forks>3</it.forks>
     <!-- JUnit tags that select the unit and the integration tests; itests/README.md describes the stages. -->
     <unit.groups/>
     <unit.excludedGroups>slow</unit.excludedGroups>
@@ -461,6 +463,7 @@
       <!-- Runs the load and memory tests, one class at a time. Add -T1, so that no other module runs beside them. -->
       <id>load</id>
       <properties>
+        <it.forks>1</it.forks>
         <it.groups>load</it.groups>
         <it.excludedGroups>extended</it.excludedGroups>
       </properties>
@@ -471,6 +474,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-failsafe-plugin</artifactId>
               <configuration>
+                <forkCount>1</forkCount>
                 <systemPropertyVariables>
                   <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
                   <!-- With the machine to itself, a router that takes longer to respond is stalled by the load. -->

@@ -12,6 +12,7 @@ import io.patchbay.testsupport.TestCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +162,7 @@ class OrderAndLossIT {
     /** Devices that flush their buffers after an outage send more than their realm may buffer. */
     @ParameterizedTest
     @EnumSource
+    @Tag("load")
     void slowsDownABurstOfPublishersThatClose(Transport used) throws Exception {
 
         uri = "com.example.burst." + used.ordinal();
@@ -178,6 +180,7 @@ class OrderAndLossIT {
     }
 
     @Test
+    @Tag("load")
     void slowsDownABurstOfLongPollClients() throws Exception {
         uri = "com.example.burst.http";
         Client subscriber = join(0);

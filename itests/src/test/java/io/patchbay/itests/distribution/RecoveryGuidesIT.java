@@ -5,6 +5,7 @@ import static io.patchbay.itests.distribution.RouterProcess.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -190,6 +191,7 @@ class RecoveryGuidesIT {
     }
 
     @Test
+    @Tag("load")
     void replacesNodeUnderLoadWhileItsFollowerLags() throws Exception {
         try (var server = new WebhookServer()) {
             server.respondWith(503);

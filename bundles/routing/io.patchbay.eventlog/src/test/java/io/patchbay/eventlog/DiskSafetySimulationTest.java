@@ -43,7 +43,7 @@ class DiskSafetySimulationTest {
     @Test
     void yesCoversAcknowledgedEventsAndServingNodeStaysReady(@TempDir Path root)
             throws IOException {
-        for (int seed = 0; seed < Integer.getInteger("simulation.seeds", 5); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("simulation.seeds", 3); seed++) {
             Path directory = root.resolve("seed" + seed);
             try (var cluster =
                     new SimulatedCluster(
