@@ -107,15 +107,16 @@ maven_test() {
     count_tests "$1" && return $status
 }
 
-# Prints the checksum, size and name of each file below the given paths, except tests and build output.
+# Prints the checksum, size and name of each file below the given paths, except tests, build output and the
+# hidden files that tests and editors leave.
 list_files() {
-    find "$@" \( -name target -o -name node_modules -o -path '*/src/test' -o -name '*.aot' -o -name '*.jsa' \) -prune \
-        -o -type f -exec cksum {} + 2>/dev/null | LC_ALL=C sort
+    find "$@" \( -name '.*' -o -name target -o -name node_modules -o -path '*/src/test' \) -prune \
+        -o -type f ! -name '*.aot' ! -name '*.jsa' -exec cksum {} + 2>/dev/null | LC_ALL=C sort
 }
 
 # Lists everything from which the distribution is built.
 list_sources() {
-    list_files pom.xml .mvn bundles distribution features sdk CHANGELOG.md LICENSE SECURITY.md
+    list_files pom.xml .mvn/* bundles distribution features sdk CHANGELOG.md LICENSE SECURITY.md
 }
 
 # Maven never deletes its copy of a removed resource or library, so a build starts afresh once a source is gone or a
