@@ -241,7 +241,7 @@ public final class Demo {
 
             In another terminal, try:
 
-              export PATCHBAY_BASE='%s' PATCHBAY_CONTEXT=local
+              export PATCHBAY_BASE='%s' PATCHBAY_CONTEXT=local PATH='%s':"$PATH"
               patchbay call com.example.add 2 3
               patchbay subscribe com.example.order. --match prefix
               patchbay call com.example.refund
@@ -256,6 +256,7 @@ public final class Demo {
                                 password,
                                 websocket.getAuthority(),
                                 demo.environment().base(),
+                                demo.environment().home().resolve("bin"),
                                 websocket.getAuthority()));
     }
 }
