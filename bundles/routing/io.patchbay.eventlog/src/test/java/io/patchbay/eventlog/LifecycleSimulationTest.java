@@ -48,7 +48,7 @@ class LifecycleSimulationTest {
 
     @Test
     void nodeIsReadyExactlyWhenItHasTheData(@TempDir Path root) throws IOException {
-        for (int seed = 0; seed < Integer.getInteger("simulation.seeds", 2); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("simulation.seeds", 4); seed++) {
             Path directory = root.resolve("seed" + seed);
             try (var cluster = new SimulatedCluster(directory, 3, RULE)) {
                 new Run(seed, cluster).run();
